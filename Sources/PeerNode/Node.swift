@@ -168,12 +168,14 @@ extension NodeContext {
         case .runner(.slowCalls(let runs)): await dispatcher.handle(.slowCalls(runs))
         case .runner(.messages(let messages, let order)): send(messages, of: order)
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
-        case .runner(.report(let report)):
-            counters.byState.withLock { $0[report.state, default: 0] += 1 }
-            copier?.recordEnd(report)
-            mailings.recordEnd(report)
-            await broker.runEnded(report.run)
-            await dispatcher.recordEnd(report)
+        case .runner(.reports(let reports)):
+            for report in reports {
+                counters.byState.withLock { $0[report.state, default: 0] += 1 }
+                mailings.recordEnd(report)
+                copier?.recordEnd(report)
+            }
+            await broker.runsEnded(reports.map(\.run))
+            await dispatcher.recordEnds(reports)
         case .dispatcher(let update): await route(update)
         }
     }
@@ -188,8 +190,8 @@ extension NodeContext {
         case .refresh: listTask.request(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
-        // Starts bypass the event queue.
-        case .start: break
+        // These bypass the event queue.
+        case .start, .claimingTimers: break
         }
     }
 

@@ -58,15 +58,17 @@ private struct NodeBuilder {
             eventQueue.post(.apps)
         }
         let dispatcher = dispatcher(services, operations) { update in
-            // Completions bypass the event queue, where a stopping node would miss them.
-            if case .finish(let end) = update { return completions.assumeIsolated { $0.add(end) } }
-            guard case .start(let order) = update else {
-                return eventQueue.post(.dispatcher(update))
+            // These actors all run on this loop, so a start waits for nothing else. Completions
+            // bypass the event queue too, because a stopping node would miss them there.
+            switch update {
+            case .start(let order):
+                runner.assumeIsolated { $0.start(order) }
+                broker.assumeIsolated { $0.offer(order) }
+                copier?.track(order)
+            case .finish(let end): completions.assumeIsolated { $0.add(end) }
+            case .claimingTimers(let job): completions.assumeIsolated { $0.flush(timersOf: job) }
+            default: eventQueue.post(.dispatcher(update))
             }
-            // These actors all run on this loop, so a start waits for nothing else.
-            runner.assumeIsolated { $0.start(order) }
-            broker.assumeIsolated { $0.offer(order) }
-            copier?.track(order)
         }
         await broker.reportSlots(to: dispatcher)
         await broker.serve(tenants.served, as: settings.member.name)
@@ -124,7 +126,7 @@ private struct NodeBuilder {
     ) -> Completions {
         Completions(loop: loop, store: store, log: log) { update in
             switch update {
-            case .recorded(let run): runner.assumeIsolated { $0.acknowledge(run) }
+            case .recorded(let runs): runner.assumeIsolated { $0.acknowledge(runs) }
             case .triggered: eventQueue.post(.dispatcher(.triggered))
             case .failed: eventQueue.post(.failuresPosted)
             case .spanEnded(let run): spans?.add(ended: run)

@@ -44,7 +44,7 @@ final class BigOrderTests: Sendable {
             log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { [self] news in
-                if case .report(let report) = news { reports.withLock { $0.append(report) } }
+                if case .reports(let ended) = news { reports.withLock { $0 += ended } }
             }
         )
         await link.open()
@@ -153,7 +153,7 @@ final class BigOrderTests: Sendable {
         let runs = orders.map(\.grant.run)
         await link.schedule { for order in orders { $0.start(order) } }
         try await requireEventually { runner.started == runs }
-        await link.schedule { for run in runs { $0.acknowledge(run) } }
+        await link.acknowledge(runs)
         let batch = try #require(OrderBatch(leading: orders[...]))
         let expected: [RunnerRequest] =
             versions == runnerProtocolVersions
@@ -163,7 +163,7 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `small orders share a message although another tenant has some waiting`() {
+    @Test func `small orders of several tenants share a message`() {
         var queue = OrderQueue()
         for tenant in ["bank", "shop", "bank", "shop", "bank"] {
             var small = order(of: tenant, bytes: 1)
@@ -171,7 +171,11 @@ final class BigOrderTests: Sendable {
             queue.add(small)
         }
         let lines = OrderQueue.encode(of: queue.next, filling: queue.capacity, inBatches: true)
-        #expect(lines.map(\.orders.count) == [3, 2])
+        #expect(
+            lines.map { $0.orders.map(\.name.tenant) } == [
+                ["bank", "bank", "bank", "shop", "shop"]
+            ]
+        )
     }
 
     @Test func `a batch is encoded again if one of its orders was killed meanwhile`() throws {

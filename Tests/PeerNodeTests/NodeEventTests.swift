@@ -111,9 +111,23 @@ import Vocabulary
         defer { parts.loop.stop() }
         let order = RunOrder.order(.shell(ShellTask(command: "true")))
         await parts.dispatcher.handle(.adopted([order]))
-        await parts.dispatcher.recordEnd(RunReport(order.grant, .succeeded, nil, .unexplained))
+        await parts.dispatcher.recordEnds([RunReport(order.grant, .succeeded, nil, .unexplained)])
         try await requireEventually { await parts.dispatcher.status.openRuns == 0 }
         #expect(await parts.completions.has(order.grant.run))
+    }
+
+    @Test func `the end of a forgotten run reaches the completions through the queue`() async throws
+    {
+        try await carrying { parts in
+            let end = Completion(
+                run: RunID("R"),
+                fence: FencingToken(1),
+                state: .returned,
+                ending: .unexplained
+            )
+            parts.eventQueue.post(.dispatcher(.finish(.init(session: session, completion: end))))
+            try await requireEventually { await parts.completions.has(end.run) }
+        }
     }
 
     @Test func `a node that waits for its runner ends when it is told to`() async throws {

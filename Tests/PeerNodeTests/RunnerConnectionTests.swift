@@ -26,7 +26,9 @@ final class RunnerLinkTests: Sendable {
     }
 
     private var reports: [RunReport] {
-        told.withLock { $0 }.compactMap { if case .report(let report) = $0 { report } else { nil } }
+        told.withLock { $0 }.flatMap {
+            if case .reports(let ended) = $0 { ended } else { [RunReport]() }
+        }
     }
 
     private func link(patience: Duration = .seconds(5)) async -> RunnerConnection {
@@ -52,7 +54,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(3)])
         #expect(runner.world.journal == [order.grant.run.text])
-        await link.acknowledge(order.grant.run)
+        await link.acknowledge([order.grant.run])
         try await requireEventually { runner.world.journal.isEmpty }
         await runner.end()
     }
@@ -137,7 +139,8 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(6...7))
+        let next = runnerProtocolVersions.newest + 1
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(next...next))
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,

@@ -87,7 +87,7 @@ final class RunnerHoldTests {
     }
 
     @Test func `a recorded end delays no takeover`() async throws {
-        try await link.acknowledge(runToItsEnd())
+        try await link.acknowledge([runToItsEnd()])
         try await requireEventually { runner.world.journal.isEmpty }
         #expect(try await termWithoutNode().hasPassed(at: SystemClock.monotonic))
     }

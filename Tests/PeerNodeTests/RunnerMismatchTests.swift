@@ -41,7 +41,7 @@ final class RunnerLagTests: Sendable {
             requirements: demands,
             launch: { _ in nil },
             notify: { [self] news in
-                if case .report(let report) = news { reports.withLock { $0.append(report) } }
+                if case .reports(let ended) = news { reports.withLock { $0 += ended } }
             }
         )
         await link.open()
@@ -130,13 +130,13 @@ final class RunnerLagTests: Sendable {
         let order = RunOrder.shell("sleep 60")
         await runner.world.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }
-        await link.acknowledge(RunID("01X"))
+        await link.acknowledge([RunID("01X")])
         #expect(await link.isReady)
         await link.kill(order.kill(grace: .zero))
         try await requireEventually { reports.withLock { $0.map(\.state) } == [.killed] }
-        await link.acknowledge(RunID("01X"))
+        await link.acknowledge([RunID("01X")])
         #expect(await link.isReady)
-        await link.acknowledge(order.grant.run)
+        await link.acknowledge([order.grant.run])
         await runner.waitUntilItLeaves()
         #expect(await runner.isStopping)
         await link.close()

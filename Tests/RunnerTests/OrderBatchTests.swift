@@ -1,5 +1,6 @@
-// Several runs of one job on their way to the runner and into its journal.
+// Several runs on their way to the runner and into its journal.
 
+import Documents
 import LockLease
 import Platform
 import RunnerFixtures
@@ -16,21 +17,54 @@ import Vocabulary
     }
     .sorted { $0.grant.run < $1.grant.run }
 
-    @Test func `ends before the first order that differs in a shared field or is too large`() {
-        let changes: [(inout RunOrder) -> Void] = [
-            { $0.spec.timeout = .seconds(7) },
-            { $0.secrets = DecryptedSecrets(["key": "sesame"]) },
-            { $0.grant.inputs[InputName.payload] = String(repeating: "x", count: 9 << 10) },
-            { $0 = copy(of: $0, tenant: "other", session: $0.session) },
-            { $0 = copy(of: $0, tenant: $0.name.tenant, session: SessionID(8)) },
+    @Test func `arrives whole, and repeats a definition only where a shared field differs`() throws
+    {
+        let changes: [(definitions: Int, apply: (inout RunOrder) -> Void)] = [
+            (1, { $0.grant.inputs = [:] }),
+            (1, { $0.adoptedPod = "pod" }),
+            (1, { $0.successorAt = .endOfTime }),
+            (3, { $0.spec.timeout = .seconds(7) }),
+            (3, { $0.secrets = DecryptedSecrets(["key": "sesame"]) }),
+            (3, { $0 = copy(of: $0, tenant: "other", session: $0.session) }),
+            (3, { $0 = copy(of: $0, tenant: $0.name.tenant, session: SessionID(8)) }),
         ]
-        #expect(OrderBatch(leading: orders[...])?.orders == orders)
         for change in changes {
-            var changed = orders
-            change(&changed[2])
+            let sent = modified(orders) { change.apply(&$0[2]) }
+            let batch = try #require(OrderBatch(leading: sent[...]))
+            let line = RunnerRequest.startBatch(batch).line
+            #expect(batch.orders == sent && RunnerRequest(line: line) == .startBatch(batch))
+            #expect(try JSON.parse(line).items("definitions").count == change.definitions)
+        }
+    }
+
+    @Test func `ends before an order that is too large`() {
+        let long = String(repeating: "x", count: OrderBatch.byteLimit)
+        let changes: [(inout RunOrder) -> Void] = [
+            { $0.grant.inputs[InputName.payload] = long },
+            { $0.secrets = DecryptedSecrets(["key": long]) },
+            { $0 = .shell(long) },
+        ]
+        for change in changes {
+            let changed = modified(orders) { change(&$0[2]) }
             #expect(OrderBatch(leading: changed[...])?.orders == Array(orders[..<2]))
             #expect(OrderBatch(leading: changed[2...]) == nil)
         }
+    }
+
+    @Test func `keeps apart the keys of timers that differ only in Unicode normalization`() {
+        let keys = ["\u{E9}", "e\u{301}"]
+        let rows = zip(orders, keys).map { order, key in
+            modified(order.row) { $0[.detail] = .string(key) }
+        }
+        let decoded = FieldRow<RunOrder.Column>.rows(in: FieldRow.table(of: rows))
+        #expect(decoded.map { Array($0.text(.detail).utf8) } == keys.map { Array($0.utf8) })
+    }
+
+    @Test func `loses no other job's orders to a definition that cannot be read`() throws {
+        let value = try #require(OrderBatch(leading: [.shell("true")] + orders)).value
+        let definitions = modified(value.items("definitions")) { $0[0] = $0[0].with(["body": "?"]) }
+        let batch = OrderBatch(value.with(["definitions": .array(definitions)]))
+        #expect(batch?.orders == orders && batch?.unreadableCount == 1)
     }
 
     private func copy(of order: RunOrder, tenant: String, session: SessionID) -> RunOrder {
@@ -44,17 +78,20 @@ import Vocabulary
         )
     }
 
-    @Test func `arrives whole, and is journaled without its secrets`() throws {
+    @Test func `is journaled up to its first process, and without its secrets`() throws {
         let folder = try TestFolder()
-        var sent = orders.map { modified($0) { $0.secrets = DecryptedSecrets(["key": "sesame"]) } }
-        sent[1].grant.inputs[ExecutorTask.executorsInput] = "sesame"
-        let request = RunnerRequest.startBatch(try #require(OrderBatch(leading: sent[...])))
-        let item = RequestQueue.Item(line: request.line)
-        #expect(item.request == request)
+        let calls = ["a", "a", "b"].map { RunOrder.call("http://app.example/\($0)") }.sorted {
+            $0.grant.run < $1.grant.run
+        }
+        let sent = (calls + orders).map {
+            modified($0) { $0.secrets = DecryptedSecrets(["key": "sesame"]) }
+        }
         let journal = try RunJournal(dataFolder: folder.path(""))
-        for intent in item.intents { journal.prepare(intent) }
-        #expect(try journal.recordPreparedIntents(of: orders.map(\.grant.run)) == orders.count)
-        #expect(try RunJournal(dataFolder: folder.path("")).entries.map(\.order) == orders)
+        let counts = try [false, true, true].map { isNew in
+            try journal.recordCalls(leading: sent[...]) { _ in isNew }
+        }
+        #expect(counts == [0, 3, 0])
+        #expect(try RunJournal(dataFolder: folder.path("")).entries.map(\.order) == calls)
         let text = String(decoding: try FileStore.read(folder.path("runs.journal")), as: UTF8.self)
         #expect(!text.contains("sesame") && !text.contains("c2VzYW1l"))
         withExtendedLifetime(folder) {}
@@ -86,4 +123,8 @@ import Vocabulary
             }
         }
     }
+}
+
+extension RunOrder {
+    static func call(_ url: String) -> Self { .http(HTTPTask(url: url)) }
 }

@@ -44,7 +44,7 @@ import Vocabulary
         if hasExecutors { sent.grant.inputs[ExecutorTask.executorsInput] = "sesame" }
         let journal = try RunJournal(dataFolder: folder.path(""))
         journal.prepare(
-            try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intents.first)
+            try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intent)
         )
         try journal.recordIntent(sent)
         let entry = try #require(RunJournal(dataFolder: folder.path("")).entries.first)

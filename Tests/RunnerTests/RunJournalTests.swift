@@ -68,7 +68,7 @@ import Vocabulary
         let steps = [
             #"{"boot":"\#(ProcessTable.bootID)","order":\#(text(order.value))}"#,
             #"{"pid":77,"start":9}"#,
-            #"{"report":\#(text(report(of: order).value)),"word":"report"}"#,
+            #"{"report":\#(text(report(of: order).value))}"#,
         ]
         let written = String(decoding: try FileStore.read(folder + "/runs.journal"), as: UTF8.self)
         let lines = written.split(separator: "\n").map(String.init)
@@ -153,6 +153,71 @@ import Vocabulary
         let found = try RunJournal(dataFolder: folder).entries
         #expect(Set(found.map(\.run)) == [long.grant.run, last.grant.run])
         #expect(found.allSatisfy { $0.order == long || $0.order == last })
+    }
+
+    @Test(arguments: [1, 2] as [UInt64])
+    func `calls that share writes are recovered one by one, also after a compaction`(
+        seed: UInt64
+    ) throws {
+        var random = SeededGenerator(seed: seed)
+        var journal = try RunJournal(dataFolder: folder)
+        var expected: [(order: RunOrder, report: RunReport?)] = []
+        var compactions = 0
+        for round in 1...300 {
+            let calls = (0..<Int.random(in: 1...7, using: &random)).map { _ in
+                modified(RunOrder.call("http://app.example/")) {
+                    $0.grant.inputs[InputName.payload] = String(repeating: "x", count: 1_000)
+                }
+            }
+            #expect(try journal.recordCalls(leading: calls[...]) { _ in true } == calls.count)
+            expected += calls.map { ($0, nil) }
+            // The first call stays open, so that the file is never emptied.
+            for index in expected.indices.dropFirst().reversed() where Bool.random(using: &random) {
+                let order = expected[index].order
+                if expected[index].report == nil {
+                    expected[index].report = report(of: order)
+                    journal.addReport(of: ReportedRun(report(of: order), of: order))
+                } else {
+                    journal.forget(expected.remove(at: index).order.grant.run)
+                }
+            }
+            let before = try size()
+            try journal.flush()
+            let hasShrunk = try size() < before
+            if hasShrunk { compactions += 1 }
+            guard hasShrunk || round.isMultiple(of: 60) else { continue }
+            journal = try RunJournal(dataFolder: folder)
+            let sorted = expected.sorted { $0.order.grant.run < $1.order.grant.run }
+            #expect(journal.entries.map(\.order) == sorted.map(\.order))
+            #expect(journal.entries.map(\.report) == sorted.map(\.report))
+        }
+        #expect(compactions > 0)
+    }
+
+    /// An earlier release reads them after a rollback.
+    @Test func `each call of a batch has the lines that it would have alone`() throws {
+        let journal = try RunJournal(dataFolder: folder)
+        var calls = ["a", "a", "a", "b"].map { RunOrder.call("http://app.example/\($0)") }
+        calls[1].grant.inputs[InputName.payload] = "\"}\n"
+        #expect(try journal.recordCalls(leading: calls[...]) { _ in true } == calls.count)
+        var reports = calls.map(report)
+        reports[2] = RunReport(calls[2].grant, .succeeded, nil, .unexplained)
+        for (call, report) in zip(calls, reports) {
+            journal.addReport(of: ReportedRun(report, of: call))
+        }
+        try journal.flush()
+        let lines = try LineJournal(path: folder + "/runs.journal").lines().map {
+            $0.split(separator: 0x20, maxSplits: 1)
+        }
+        let intents: [Value] = calls.map {
+            ["boot": .string(ProcessTable.bootID), "order": $0.value]
+        }
+        let ends: [Value] = reports.map { ["report": $0.value] }
+        #expect(try lines.map { try JSON.parse(Array($0[1])) } == intents + ends)
+        #expect(
+            lines.map { String(decoding: $0[0], as: UTF8.self) }
+                == (calls + calls).map(\.grant.run.text)
+        )
     }
 
     @Test(

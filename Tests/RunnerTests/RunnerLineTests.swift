@@ -82,17 +82,31 @@ import Vocabulary
         #expect(order.value["inputs"] == nil)
     }
 
-    @Test func `of a batch has the fields of each run by position`() throws {
+    @Test func `of a batch of orders has its definitions and a table of runs`() throws {
         let order = try #require(RunOrder(try parsed(Self.order)))
-        let fields = #""R","J",1000,3,4,2,"manual","ada",41,{"a":"b"}"#
-        let absent = String(repeating: ",null", count: 6)
-        #expect(text(JSON.bytes(order.row.array)) == "[\(fields)\(absent)]")
-        // Another release may know fewer columns, or more.
-        for more in ["", absent, absent + ",7"] {
-            let row = FieldRow<RunOrder.Column>(try parsed("[\(fields)\(more)]"))
-            #expect(row.objectJSON == JSON.bytes(order.row.object))
-            #expect(RunOrder.SharedFields(order.value).map { RunOrder(row, sharing: $0) } == order)
-        }
+        let other = try #require(
+            RunOrder(try parsed(Self.order).with(["run": "S", "inputs": .null]))
+        )
+        let line = #"""
+            {"definitions":[\#(text(JSON.bytes(order.sharedValue)))],"runs":{"common":{\#
+            "attempt":2,"cause":"manual","definition":0,"detail":"ada","fence":41,"instant":1000,\#
+            "job":"J","shard":3,"shards":4},"varying":{"inputs":[{"a":"b"},null],\#
+            "run":["R","S"]}},"word":"start-batch"}
+            """#
+        let batch = try #require(OrderBatch(leading: [order, other]))
+        try pin(.startBatch(batch), line, needs: "definitions runs word")
+        #expect(RunnerRequest(line: Array(line.replacing(",null]", with: "]").utf8)) == nil)
+    }
+
+    @Test func `of a batch of reports has what they have in common once`() throws {
+        let value = try parsed(Self.report).with(["results": .null, "retry": .null])
+        let reports = [value, value.with(["run": "S", "fence": 42])].compactMap { RunReport($0) }
+        let line = #"""
+            {"table":{"common":{"attempt":2,"exit":"exit 3","instant":1000,"job":"J",\#
+            "reason":"why","shard":3,"shards":4,"state":"failed"},\#
+            "varying":{"fence":[41,42],"run":["R","S"]}},"word":"report-batch"}
+            """#
+        try pin(news: .reportBatch(reports), line, needs: "table word")
     }
 
     @Test func `of a report is of a run that has ended`() throws {

@@ -1,75 +1,104 @@
-// Several runs of one job that a node sends to its runner in one message.
+// The runs that a node sends to its runner in one message.
 
 internal import Documents
 internal import LockLease
 internal import Messages
 internal import Vocabulary
 
-/// Orders that share a definition, a session and secrets, all of which are encoded only once.
+/// Small orders of any jobs, encoded as their definitions and a table of what differs between runs.
 package struct OrderBatch: Equatable, Sendable {
-    private enum Key: String { case shared, runs }
+    private enum Key: String { case definitions, runs }
 
-    /// The limit on the definition, and on the inputs of all orders together.
+    /// The limit on the definitions, secrets and inputs together.
     ///
     /// Larger orders are sent one by one, so that renewals and other tenants can pass between them.
-    private static let byteLimit = 8 << 10
+    static let byteLimit = 8 << 10
+    /// The most orders or reports in one message.
+    package static let countLimit = 64
 
     /// At least one order.
-    package let orders: [RunOrder]
-    private let shared: Value
-    private let runs: [Value]
+    package private(set) var orders: [RunOrder] = []
+    /// How many of the encoded orders this release cannot execute; they are not in ``orders``.
+    private(set) var unreadableCount = 0
 
-    /// Takes the leading `candidates` that can share a message; `nil` if there are fewer than two.
+    /// Takes the leading `candidates` that fit into a message; `nil` if not even the first does.
     package init?(leading candidates: ArraySlice<RunOrder>) {
-        guard let first = candidates.first else { return nil }
-        var inputBytes = first.inputBytes
-        let others = candidates.dropFirst().prefix { order in
-            inputBytes += order.inputBytes
-            return inputBytes <= Self.byteLimit && order.canShareMessage(with: first)
+        var bytes = 0
+        orders.reserveCapacity(min(candidates.count, Self.countLimit))
+        for order in candidates.prefix(Self.countLimit) {
+            bytes += order.inputBytes
+            if orders.last?.sharesDefinition(with: order) != true { bytes += order.definitionBytes }
+            guard bytes <= Self.byteLimit else { break }
+            orders.append(order)
         }
-        guard !others.isEmpty, first.specText.utf8.count <= Self.byteLimit else { return nil }
-        orders = Array(candidates.prefix(1 + others.count))
-        shared = first.sharedValue
-        runs = orders.map(\.row.array)
+        guard !orders.isEmpty else { return nil }
     }
 
+    /// The orders, split wherever the definition changes.
+    private var groups: [ArraySlice<RunOrder>] {
+        let starts = orders.indices.filter {
+            $0 == 0 || !orders[$0 - 1].sharesDefinition(with: orders[$0])
+        }
+        return zip(starts, starts.dropFirst() + [orders.count]).map { orders[$0..<$1] }
+    }
+
+    /// The JSON of each order, which is complete without the others and has no secrets.
+    var separateOrders: [[UInt8]] {
+        groups.flatMap { group in
+            let shared = group[group.startIndex].sharedValue.object ?? [:]
+            return FieldRow.objects(of: group.map(\.row), with: shared)
+        }
+    }
+
+    /// The message to the runner, with the values of the secrets.
     var value: Value {
-        let members: KeyedMapping<Key> = [.shared: shared, .runs: .array(runs)]
-        return orders[0].secrets.added(to: members.value)
+        var definitions: [Value] = []
+        var rows: [FieldRow<RunOrder.Column>] = []
+        for group in groups {
+            for order in group {
+                var row = order.row
+                row[.definition] = .of(definitions.count)
+                rows.append(row)
+            }
+            let first = group[group.startIndex]
+            definitions.append(first.secrets.added(to: first.sharedValue))
+        }
+        let members: KeyedMapping<Key> = [
+            .definitions: .array(definitions), .runs: FieldRow.table(of: rows),
+        ]
+        return members.value
     }
 
-    /// Decodes a batch; `nil` unless this release can execute all of its orders.
+    /// Decodes the orders that this release can execute; `nil` if there are none.
     init?(_ value: Value) {
         let members = KeyedMapping<Key>(value)
-        shared = members[.shared] ?? .null
-        runs = members.items(.runs)
-        guard let fields = RunOrder.SharedFields(shared) else { return nil }
-        let secrets = DecryptedSecrets(in: value)
-        orders = runs.compactMap { run in
-            var order = RunOrder(FieldRow(run), sharing: fields)
-            order?.secrets = secrets
-            return order
+        let definitions = members.items(.definitions).map {
+            (fields: RunOrder.SharedFields($0), secrets: DecryptedSecrets(in: $0))
         }
-        guard !orders.isEmpty, orders.count == runs.count else { return nil }
-    }
-
-    /// The journal entry of each order, which is complete without the others.
-    ///
-    /// Its fields have names, so that an earlier release can recover the run after a rollback.
-    var intents: [RunJournal.Intent] {
-        let sharedMembers = JSON.bytes(shared).dropFirst()
-        return zip(orders, runs).map { order, run in
-            var encoded = FieldRow<RunOrder.Column>(run).objectJSON
-            // This joins the two JSON objects into one.
-            encoded[encoded.count - 1] = UInt8(ascii: ",")
-            encoded += sharedMembers
-            return RunJournal.Intent(order, encodedAs: encoded)
+        let rows = FieldRow<RunOrder.Column>.rows(in: members[.runs] ?? .null)
+        orders.reserveCapacity(rows.count)
+        for row in rows {
+            let index = Int(row[.definition]?.integer ?? -1)
+            guard definitions.indices.contains(index), let fields = definitions[index].fields,
+                var order = RunOrder(row, sharing: fields)
+            else { continue }
+            order.secrets = definitions[index].secrets
+            orders.append(order)
         }
+        unreadableCount = rows.count - orders.count
+        guard !orders.isEmpty else { return nil }
     }
 }
 
 extension RunOrder {
-    fileprivate func canShareMessage(with other: RunOrder) -> Bool {
+    fileprivate var definitionBytes: Int {
+        secrets.values.values.reduce(body.bytes?.count ?? specText.utf8.count) {
+            $0 + $1.utf8.count
+        }
+    }
+
+    /// Whether the orders have the same ``SharedFields`` and secrets.
+    fileprivate func sharesDefinition(with other: RunOrder) -> Bool {
         guard grant.digest == other.grant.digest, name == other.name, node == other.node,
             session == other.session, secrets == other.secrets
         else { return false }

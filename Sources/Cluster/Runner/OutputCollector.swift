@@ -18,7 +18,7 @@ package struct OutputCollector: Sendable {
     package static let pendingLimit = 1 << 20
 
     /// The unfinished last line of each stream.
-    private var partialLines: [LogStream: [UInt8]] = [:]
+    private var partialLines: (out: [UInt8], err: [UInt8], note: [UInt8]) = ([], [], [])
     private var filters: [LogStream: SecretFilter] = [:]
     private let mask: SecretMask?
     /// Whether what was added last has no newline.
@@ -57,8 +57,8 @@ package struct OutputCollector: Sendable {
     /// Flushes unfinished lines, which have no newline.
     package mutating func endLines(at now: Instant) {
         for stream in [LogStream.out, .err] {
-            if let rest = filters[stream]?.end() { split(rest, from: stream, at: now) }
-            if let partial = partialLines.removeValue(forKey: stream), !partial.isEmpty {
+            if mask != nil, let rest = filters[stream]?.end() { split(rest, from: stream, at: now) }
+            if case let partial = exchangePartialLine(of: stream, with: []), !partial.isEmpty {
                 add(partial, in: partial.indices, after: [], from: stream, at: now)
             }
         }
@@ -74,7 +74,7 @@ package struct OutputCollector: Sendable {
     }
 
     private mutating func split(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
-        var partial = partialLines.removeValue(forKey: stream) ?? []
+        var partial = exchangePartialLine(of: stream, with: [])
         // Work in pieces too small to contain a whole overlong line.
         for offset in stride(from: 0, to: bytes.count, by: Self.lineLimit) {
             var range = offset..<min(offset + Self.lineLimit, bytes.count)
@@ -97,7 +97,16 @@ package struct OutputCollector: Sendable {
             }
             partial += bytes[range]
         }
-        if !partial.isEmpty { partialLines[stream] = partial }
+        if !partial.isEmpty { exchangePartialLine(of: stream, with: partial) }
+    }
+
+    @discardableResult
+    private mutating func exchangePartialLine(of stream: LogStream, with line: [UInt8]) -> [UInt8] {
+        switch stream {
+        case .out: exchange(&partialLines.out, with: line)
+        case .err: exchange(&partialLines.err, with: line)
+        case .note: exchange(&partialLines.note, with: line)
+        }
     }
 
     /// Adds the lines in `bytes[range]`, with `start` prepended to the first.

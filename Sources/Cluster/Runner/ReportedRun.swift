@@ -6,13 +6,10 @@ internal import Vocabulary
 package final class ReportedRun: Sendable {
     package let order: RunOrder
     package let report: RunReport
-    /// The report's encoding, for both the journal and the node.
-    let line: [UInt8]
 
     init(_ report: RunReport, of order: RunOrder) {
         self.order = order
         self.report = report
-        line = RunnerEvent.report(report).line
     }
 
     /// Whether the job would run this again if the node were declared lost now.

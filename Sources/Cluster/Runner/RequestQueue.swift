@@ -9,14 +9,13 @@ struct RequestQueue {
         /// The request; `nil` if the line is not valid in this protocol version.
         let request: RunnerRequest?
         let byteCount: Int
-        /// The pre-encoded journal entries of the runs that the request starts.
-        private(set) var intents: [RunJournal.Intent] = []
+        /// The journal entry of an order that came alone, and may be large.
+        private(set) var intent: RunJournal.Intent?
 
         init(line: [UInt8]) {
             request = RunnerRequest(line: line)
             byteCount = line.count
-            if case .start(let order) = request { intents = [.init(order, from: line)] }
-            if case .startBatch(let batch) = request { intents = batch.intents }
+            if case .start(let order) = request { intent = .init(order, from: line) }
         }
     }
 

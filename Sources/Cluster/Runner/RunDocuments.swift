@@ -15,11 +15,13 @@ extension RunOrder {
     enum Column: Int, RunKeyColumn {
         case run, job, instant, shard, shards, attempt, cause, detail, fence, inputs, first
         case waitStart, pod, successor, local, zone
+        /// The position of the order's ``SharedFields`` in its batch.
+        case definition
 
-        static let names = ColumnNames(allCases.map { $0 == .waitStart ? "wait_start" : "\($0)" })
+        static let names = allCases.map { $0 == .waitStart ? "wait_start" : "\($0)" }
     }
 
-    /// The decoded fields that the orders of one batch have in common.
+    /// The decoded fields that the orders of one job have in common.
     struct SharedFields {
         fileprivate let digest: Digest
         fileprivate let name: ObjectKey
@@ -48,7 +50,7 @@ extension RunOrder {
 
     var specText: String {
         body.bytes.map { String(decoding: $0, as: UTF8.self) }
-            ?? SpecCache.shared.text(of: shared, grant.digest)
+            ?? shared.text ?? SpecCache.shared.text(of: shared, grant.digest)
     }
 
     /// The encoding of ``SharedFields``.
@@ -121,9 +123,9 @@ extension RunReport {
         case run, job, instant, shard, shards, attempt, fence, state, exit, reason, coded, doubt
         case results, dropped, retry, retryAfter, silent, noPod
 
-        static let names = ColumnNames(
-            allCases.map { $0 == .retryAfter ? "retry_after" : $0 == .noPod ? "no_pod" : "\($0)" }
-        )
+        static let names = allCases.map {
+            $0 == .retryAfter ? "retry_after" : $0 == .noPod ? "no_pod" : "\($0)"
+        }
     }
 
     var value: Value { row.object }
@@ -152,8 +154,17 @@ extension RunReport {
         return members
     }
 
-    init?(_ value: Value) {
-        let members = FieldRow<Column>(value)
+    init?(_ value: Value) { self.init(row: FieldRow(value)) }
+
+    /// Encodes one or more reports of different runs.
+    static func table(of reports: [Self]) -> Value { FieldRow.table(of: reports.map(\.row)) }
+
+    /// Decodes the reports in a ``table(of:)`` that this release can read.
+    static func all(in table: Value) -> [Self] {
+        FieldRow.rows(in: table).compactMap(Self.init(row:))
+    }
+
+    private init?(row members: FieldRow<Column>) {
         guard let run = members[.run]?.string, let key = RunKey(members),
             let fence = members[.fence]?.integer,
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
@@ -222,9 +233,10 @@ extension RunKey {
 extension ExitStatus {
     /// Parses the format of ``description``.
     fileprivate init?(_ text: String) {
-        let fields = text.split(separator: " ")
-        guard fields.count == 2, let number = Int32(fields[1]) else { return nil }
-        switch fields[0] {
+        guard let space = text.utf8.firstIndex(of: UInt8(ascii: " ")),
+            let number = Int32(text[text.utf8.index(after: space)...])
+        else { return nil }
+        switch String(text[..<space]) {
         case "exit": self = .code(number)
         case "signal": self = .signal(number)
         case "HTTP": self = .httpStatus(Int(number))

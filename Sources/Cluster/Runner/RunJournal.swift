@@ -11,6 +11,9 @@ package import Vocabulary
 ///
 /// Each step is a line: the order to start (the intent), the run's main process (its leader), and
 /// the report of its outcome. A file for each run would cost nine times as much.
+///
+/// Runs that start or end together share a write, but never a line. After a rollback, an earlier
+/// release would not recognize the runs in such a line, and would start them again.
 package final class RunJournal {
     /// The fields of one journal line.
     fileprivate typealias Step = KeyedMapping<Key>
@@ -36,7 +39,7 @@ package final class RunJournal {
     /// The journal entry for an order that is about to start, without secrets or a large payload.
     struct Intent: Sendable {
         let run: RunID
-        fileprivate let line: String
+        fileprivate let line: [UInt8]
 
         /// Encodes `order`, on any thread.
         init(_ order: RunOrder) {
@@ -45,14 +48,9 @@ package final class RunJournal {
             self.init(order, encodedAs: JSON.bytes(order.value))
         }
 
-        /// Reuses `encoded`, the order's JSON, unless something must be left out.
-        init(_ order: RunOrder, encodedAs encoded: [UInt8]) {
-            if order.unjournaledInputs.isEmpty {
-                let text = String(decoding: encoded, as: UTF8.self)
-                self.init(order, members: #""\#(Key.order.rawValue)":\#(text)}"#)
-            } else {
-                self.init(order)
-            }
+        /// `encoded` is the order's JSON, with nothing in it that must be left out.
+        fileprivate init(_ order: RunOrder, encodedAs encoded: [UInt8]) {
+            self.init(order, members: [Self.orderName, encoded, RunJournal.closingBrace])
         }
 
         /// Reuses `request`, the line in which `order` arrived, unless something must be left out.
@@ -60,30 +58,38 @@ package final class RunJournal {
             if request.first == UInt8(ascii: "{"), order.unjournaledInputs.isEmpty,
                 order.secrets.values.isEmpty
             {
-                self.init(order, members: String(decoding: request.dropFirst(), as: UTF8.self))
+                self.init(order, members: [Array(request.dropFirst())])
             } else {
                 self.init(order)
             }
         }
 
         /// `members` is the rest of the step's JSON object, with its closing brace.
-        private init(_ order: RunOrder, members: String) {
+        private init(_ order: RunOrder, members: [[UInt8]]) {
             run = order.grant.run
             let start = if case .worker = order.spec.task { Self.ofWorker } else { Self.ofOthers }
-            line = "\(run.text) \(start),\(members)"
+            line = RunJournal.line(of: run, [start] + members)
         }
 
+        private static let orderName = Array(#""\#(Key.order.rawValue)":"#.utf8)
         private static let ofWorker = opening([.boot: .string(RunJournal.bootID), .barred: false])
         private static let ofOthers = opening([.boot: .string(RunJournal.bootID)])
 
-        /// The JSON of `step` without its closing brace.
-        private static func opening(_ step: Step) -> String {
-            String(decoding: JSON.bytes(step.value).dropLast(), as: UTF8.self)
+        /// The JSON of `step` with a comma instead of its closing brace.
+        private static func opening(_ step: Step) -> [UInt8] {
+            JSON.bytes(step.value).dropLast() + [UInt8(ascii: ",")]
         }
     }
 
-    /// The most bytes of intents in one write, which bounds the time for starting their runs.
-    private static let batchSize = 32 << 10
+    /// The steps that wait for ``flush()``, in the order in which they are written.
+    private struct Unwritten {
+        var intents: [Intent] = []
+        var reports: [RunReport] = []
+        var forgotten: [RunID] = []
+    }
+
+    private static let reportOpening = Array(#"{"\#(Key.report.rawValue)":"#.utf8)
+    private static let closingBrace = Array("}".utf8)
     /// The file size above which the journal is compacted.
     private static let compactionSize = 1 << 20
     private static let bootID = ProcessTable.bootID
@@ -95,8 +101,7 @@ package final class RunJournal {
     /// The runs that have lines in the file and are not forgotten yet.
     private var journaled: Set<RunID> = []
     private var compactedSize = 0
-    /// The lines that wait for ``flush()``.
-    private var unwritten: [String] = []
+    private var unwritten = Unwritten()
 
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
@@ -119,23 +124,30 @@ package final class RunJournal {
     /// Records that `order` is about to be started, unless that is already recorded.
     func recordIntent(_ order: RunOrder) throws(SystemError) {
         guard !journaled.contains(order.grant.run) else { return }
-        try file.append(takeIntent(of: order).line)
+        try file.append(contentsOf: [takeIntent(of: order).line])
         journaled.insert(order.grant.run)
     }
 
-    /// Records the leading `runs` that are prepared and fit into one write; returns their number.
-    func recordPreparedIntents(of runs: some Sequence<RunID>) throws(SystemError) -> Int {
-        var (intents, size) = ([Intent](), 0)
-        for run in runs {
-            guard size < Self.batchSize, let intent = prepared[run] else { break }
-            intents.append(intent)
-            size += intent.line.utf8.count
+    /// Records in one write that the small HTTP calls at the head of `orders` are about to start.
+    ///
+    /// A journaled run is lost if the runner dies, whether it has started or not. Other tasks take
+    /// much longer to start, so each of them is journaled only when its turn has come. So is a call
+    /// with a prepared intent, which may be too large to encode on the event loop.
+    ///
+    /// - Returns: The number of calls.
+    func recordCalls(
+        leading orders: ArraySlice<RunOrder>,
+        where isNew: (RunID) -> Bool
+    ) throws(SystemError) -> Int {
+        let calls = orders.prefix(OrderBatch.countLimit).prefix { order in
+            let run = order.grant.run
+            return order.isHTTPCall && prepared[run] == nil && !journaled.contains(run)
+                && isNew(run)
         }
+        guard let batch = OrderBatch(leading: calls) else { return 0 }
+        let intents = zip(batch.orders, batch.separateOrders).map { Intent($0, encodedAs: $1) }
         try file.append(contentsOf: intents.map(\.line))
-        for intent in intents {
-            prepared[intent.run] = nil
-            journaled.insert(intent.run)
-        }
+        journaled.formUnion(intents.lazy.map(\.run))
         return intents.count
     }
 
@@ -157,20 +169,25 @@ package final class RunJournal {
     /// Adds a run's outcome to the next ``flush()``, and its intent if it never got that far.
     func addReport(of ended: ReportedRun) {
         let run = ended.report.run
-        if journaled.insert(run).inserted { unwritten.append(takeIntent(of: ended.order).line) }
-        unwritten.append("\(run.text) " + String(decoding: ended.line, as: UTF8.self))
+        if journaled.insert(run).inserted { unwritten.intents.append(takeIntent(of: ended.order)) }
+        unwritten.reports.append(ended.report)
     }
 
     /// Drops `run` from the journal with the next ``flush()``.
     func forget(_ run: RunID) {
         guard journaled.remove(run) != nil else { return }
         entries.removeAll { $0.run == run }
-        unwritten.append("\(run.text) \(Self.forgotten)")
+        unwritten.forgotten.append(run)
     }
 
     /// Writes the pending lines at once, and compacts the file if it has grown too large.
     func flush() throws(SystemError) {
-        let lines = exchange(&unwritten, with: [])
+        let steps = exchange(&unwritten, with: Unwritten())
+        var lines = steps.intents.map(\.line)
+        lines += zip(steps.reports, FieldRow.objects(of: steps.reports.map(\.row))).map {
+            Self.line(of: $0.run, [Self.reportOpening, $1, Self.closingBrace])
+        }
+        lines += steps.forgotten.map { Self.line(of: $0, [Self.forgotten]) }
         guard !lines.isEmpty else { return }
         guard !journaled.isEmpty else { return file.clear() }
         defer { compactIfLarge() }
@@ -185,14 +202,14 @@ package final class RunJournal {
         compactedSize = file.size
     }
 
-    private static func entries(in lines: [Substring]) -> [Entry] {
+    private static func entries(in lines: [ArraySlice<UInt8>]) -> [Entry] {
         var found: [RunID: Entry] = [:]
         for line in lines {
             guard let run = Self.run(of: line) else { continue }
-            let text = line.dropFirst(run.text.count + 1)
+            let text = Array(line.dropFirst(run.text.utf8.count + 1))
             if text == Self.forgotten {
                 found[run] = nil
-            } else if let value = JSON.parseIfValid(Array(text.utf8), limit: .max) {
+            } else if let value = JSON.parseIfValid(text, limit: .max) {
                 // A line truncated by a crash or a full disk is ignored.
                 found[run, default: Entry(run: run)].apply(Step(value))
             }
@@ -201,15 +218,27 @@ package final class RunJournal {
     }
 
     /// The text of the line that cancels all earlier lines of its run.
-    private static let forgotten = "-"
+    private static let forgotten = Array("-".utf8)
 
     private func record(_ step: Step, of run: RunID) throws(SystemError) {
-        try file.append("\(run) " + String(decoding: JSON.bytes(step.value), as: UTF8.self))
+        try file.append(contentsOf: [Self.line(of: run, [JSON.bytes(step.value)])])
+    }
+
+    /// Joins the run's id, a space, and the `parts` of a step.
+    private static func line(of run: RunID, _ parts: [[UInt8]]) -> [UInt8] {
+        var line: [UInt8] = []
+        line.reserveCapacity(parts.reduce(run.text.utf8.count + 1) { $0 + $1.count })
+        line += run.text.utf8
+        line.append(UInt8(ascii: " "))
+        for part in parts { line += part }
+        return line
     }
 
     /// The run id at the start of a journal line.
-    private static func run(of line: Substring) -> RunID? {
-        line.utf8.firstIndex(of: UInt8(ascii: " ")).map { RunID(String(line[..<$0])) }
+    private static func run(of line: ArraySlice<UInt8>) -> RunID? {
+        line.firstIndex(of: UInt8(ascii: " ")).map {
+            RunID(String(decoding: line[..<$0], as: UTF8.self))
+        }
     }
 
     /// Whether `entry` was recorded since the machine last booted.

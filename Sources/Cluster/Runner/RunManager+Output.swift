@@ -19,7 +19,8 @@ extension RunManager {
     /// Adds task output to the log, and stops reading from the task while too much is buffered.
     func collect(_ bytes: [UInt8], from stream: LogStream, of run: RunID) {
         let share = max(Self.smallestShare, Self.outageBytes / max(1, logs.count))
-        logs[run]?.append(
+        guard let output = logs[run] else { return }
+        output.append(
             bytes,
             from: stream,
             within: share,
@@ -27,7 +28,7 @@ extension RunManager {
             at: SystemClock.monotonic,
             SystemClock.wall
         )
-        if logs[run]?.isFull == true, runs[run]?.isPaused == false {
+        if output.isFull, runs[run]?.isPaused == false {
             runs[run]?.isPaused = true
             runs[run]?.task?.pauseOutput()
         }
@@ -42,11 +43,11 @@ extension RunManager {
 
     /// Writes what is left of the log and closes it.
     func endLog(of run: RunID) {
-        logs[run]?.finish(at: SystemClock.monotonic, SystemClock.wall)
-        guard let whole = logs[run]?.takeWhole(of: run) else { return write(run) }
+        guard let output = logs[run] else { return }
+        output.finish(at: SystemClock.monotonic, SystemClock.wall)
+        guard let whole = output.takeWhole(of: run) else { return write(run) }
         shortLogs.append(whole)
-        guard !exchange(&isWritingShortLogs, with: true) else { return }
-        Task { await writeShortLogs() }
+        storeShortLogs()
     }
 
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.
@@ -82,9 +83,10 @@ extension RunManager {
 
     /// Performs the log's pending writes, unless a write is already in progress.
     func write(_ run: RunID) {
-        guard logs[run]?.isWriting == false, let work = logs[run]?.next(at: SystemClock.monotonic)
+        guard let output = logs[run], !output.isWriting,
+            let work = output.next(at: SystemClock.monotonic)
         else { return }
-        logs[run]?.isWriting = true
+        output.isWriting = true
         Task { await write(work, of: run) }
     }
 

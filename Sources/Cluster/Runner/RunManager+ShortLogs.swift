@@ -5,8 +5,10 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// The pause between commits, in which logs accumulate; the first after idling does not wait.
-    private static let commitPause = Duration.milliseconds(3)
+    /// The longest that a log waits for those of other runs, to share their commit.
+    private static let commitDelay = Duration.milliseconds(3)
+    /// The number of logs that is worth a commit without waiting for more.
+    private static let commitSize = OrderBatch.countLimit
     private static let commitLimit = 256
     /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
     private static let reportTimeout = Duration.milliseconds(100)
@@ -24,27 +26,42 @@ extension RunManager {
         return last.duration(to: now) < Self.flushDelay
     }
 
-    func writeShortLogs() async {
-        while !shortLogs.isEmpty {
-            let batch = Array(shortLogs.prefix(Self.commitLimit))
-            shortLogs.removeFirst(batch.count)
-            let stored: Void? = await ifSuccessful {
-                try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
+    /// Starts a commit of the short logs once they are many, or no run is left that could add one.
+    func storeShortLogs(isOverdue: Bool = false) {
+        guard !isWritingShortLogs, let first = shortLogs.first?.run else { return }
+        if isOverdue || shortLogs.count >= Self.commitSize || runs.isEmpty {
+            isWritingShortLogs = true
+            Task { await writeShortLogs() }
+        } else if exchange(&delayedShortLog, with: first) != first {
+            schedule(after: Self.commitDelay) {
+                $0.storeShortLogs(isOverdue: $0.shortLogs.first?.run == first)
             }
-            let isStored = stored != nil
-            isSinkDegraded = !isStored
-            batchingJournalWrites {
-                for log in batch {
-                    logs[log.run]?.isWriting = false
-                    if isStored { forgetLog(of: log.run) } else { write(log.run) }
-                    releaseReport(of: log.run)
-                }
-            }
-            if isStored { closeAbandonedLogs() }
-            releaseStopWaiters()
-            if shortLogs.count < Self.commitLimit { await loop.sleep(for: Self.commitPause) }
         }
+    }
+
+    private func writeShortLogs() async {
+        let batch = Array(shortLogs.prefix(Self.commitLimit))
+        shortLogs.removeFirst(batch.count)
+        let stored: Void? = await ifSuccessful {
+            try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
+        }
+        let isStored = stored != nil
+        isSinkDegraded = !isStored
+        batchingJournalWrites {
+            for log in batch {
+                if isStored {
+                    forgetLog(of: log.run)
+                } else {
+                    logs[log.run]?.isWriting = false
+                    write(log.run)
+                }
+                releaseReport(of: log.run)
+            }
+        }
+        if isStored { closeAbandonedLogs() }
+        releaseStopWaiters()
         isWritingShortLogs = false
+        storeShortLogs()
     }
 
     /// Holds a report back, so that its log is readable as soon as the run ends.

@@ -23,8 +23,7 @@ extension RunManager {
     func checkSlowCalls() {
         isSlowCallCheckArmed = false
         var found: [RunID] = []
-        for (run, entry) in runs where !entry.isSlowCall {
-            guard case .http = entry.order.spec.task else { continue }
+        for (run, entry) in runs where !entry.isSlowCall && entry.order.isHTTPCall {
             // A paused call waits for the log store, not for its server.
             if !entry.isPaused { entry.slowCallChecks += 1 }
             entry.isSlowCall = entry.slowCallChecks > Self.intervalsWithSlot

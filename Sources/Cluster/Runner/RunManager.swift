@@ -81,6 +81,8 @@ package actor RunManager: EventLoopActor {
     var logStoreHealth: LogStoreHealth
     var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
+    /// The short log for whose commit a deadline has been set.
+    var delayedShortLog: RunID?
     /// Reports that are journaled but held back until their logs are stored.
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
     var isReportWatchArmed = false
@@ -175,9 +177,9 @@ package actor RunManager: EventLoopActor {
         if waiting.count == 1 { schedule { $0.startNext() } }
     }
 
-    /// Like ``start(_:)``, for orders whose journal entries are already encoded.
-    func start(_ orders: [RunOrder], journaling intents: [RunJournal.Intent]) {
-        for intent in intents where finished[intent.run] == nil { journal.prepare(intent) }
+    /// Like ``start(_:)``; `intent` is the journal entry of one of the orders, already encoded.
+    func start(_ orders: [RunOrder], journaling intent: RunJournal.Intent?) {
+        if let intent, finished[intent.run] == nil { journal.prepare(intent) }
         for order in orders { start(order) }
     }
 
@@ -194,17 +196,9 @@ package actor RunManager: EventLoopActor {
     }
 
     /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
-    ///
-    /// A journaled run is lost if the runner dies, whether it has started or not. Other tasks take
-    /// much longer to start, as do calls with a large payload, so each of them is journaled only
-    /// when its turn has come.
     private func journalNextCalls() -> Int {
-        let calls = waiting.lazy.prefix { order in
-            guard case .http = order.spec.task else { return false }
-            return order.inputBytes <= TimerData.byteLimit
-        }
         // After an error each run tries again alone, and is given back if that fails too.
-        return ifSuccessful { try journal.recordPreparedIntents(of: calls.map(\.grant.run)) } ?? 0
+        ifSuccessful { try journal.recordCalls(leading: waiting) { finished[$0] == nil } } ?? 0
     }
 
     private func begin(_ order: RunOrder) {
@@ -320,7 +314,11 @@ package actor RunManager: EventLoopActor {
 
     /// Passes `event` to a run's state machine and performs the resulting actions.
     func handle(_ event: RunMachine.Event, for run: RunID) {
-        guard let entry = runs[run] else { return }
+        if let entry = runs[run] { handle(event, for: entry) }
+    }
+
+    private func handle(_ event: RunMachine.Event, for entry: Active) {
+        let run = entry.order.grant.run
         if case .pod = entry.order.spec.task, let pod = entry.task as? PodRun {
             // The node repeats this request every second.
             if event == .handOver, !pod.prepareToLeave() { return }
@@ -333,7 +331,7 @@ package actor RunManager: EventLoopActor {
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in entry.machine.handle(event, at: SystemClock.monotonic) {
             switch action {
-            case .start: launch(run)
+            case .start: launch(entry)
             case .end(let signal) where runs[run]?.order.spec.task.app != nil: cancel(run, signal)
             case .end(let signal): runs[run]?.task?.end(signal, in: snapshotOfThisTurn())
             case .checkTree: check(run)
@@ -351,8 +349,9 @@ package actor RunManager: EventLoopActor {
         }
     }
 
-    private func launch(_ run: RunID) {
-        guard let order = runs[run]?.order else { return }
+    private func launch(_ entry: Active) {
+        let order = entry.order
+        let run = order.grant.run
         guard isTrusted(order) else {
             let why = Reasons.endings.notStarted("its node could not reach the store in time")
             return handle(.declined(why), for: run)
@@ -364,9 +363,7 @@ package actor RunManager: EventLoopActor {
             return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
         }
         do {
-            let tenant = order.name.tenant
-            let tenantHost = try batchHosts?[tenant] ?? host.serving(tenant)
-            batchHosts?[tenant] = tenantHost
+            let tenantHost = try host(of: order.name.tenant)
             let resolver = tenantHost.secrets
             let secrets = try resolver.values(of: order.spec.secrets, opened: order.secrets)
             let hidden = order.spec.printedForms(of: secrets)
@@ -375,13 +372,20 @@ package actor RunManager: EventLoopActor {
             }
             logs[run]?.hide(hidden.map { Array($0.utf8) })
             let task = try makeTask(order, at: tenantHost, secrets)
-            runs[run]?.task = task
+            entry.task = task
             if let task { recordLeader(of: run, task) }
             log.debug("run.started", ["run": run.text, "job": order.name.description])
-            handle(.started, for: run)
+            handle(.started, for: entry)
         } catch {
             handle(.startFailed("\(error)"), for: run)
         }
+    }
+
+    private func host(of tenant: String) throws -> TenantHost {
+        if let known = batchHosts?[tenant] { return known }
+        let tenantHost = try host.serving(tenant)
+        batchHosts?[tenant] = tenantHost
+        return tenantHost
     }
 
     /// Handles a callback that reports the end of asynchronous work; false for an unknown token.
@@ -420,17 +424,18 @@ package actor RunManager: EventLoopActor {
     {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
-        let whole = reported.adding(note: logs[run]?.loss.map(Reason.relaying))
-        let ending = whole.masked { logs[run]?.masked($0) ?? $0 }
+        let output = logs[run]
+        let whole = reported.adding(note: output?.loss.map(Reason.relaying))
+        let ending = whole.masked { output?.masked($0) ?? $0 }
         log.debug(
             "run.finished",
             ["run": run.text, "state": state.rawValue, "reason": ending.text]
         )
         var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
-        report.isSilent = state.isSuccessful && logs[run]?.isHeldBack == true
+        report.isSilent = state.isSuccessful && output?.isHeldBack == true
         if report.isSilent { logs[run] = nil }
-        if let results = logs[run]?.results(at: SystemClock.wall) {
+        if !report.isSilent, let results = output?.results(at: SystemClock.wall) {
             report.results = results.travelling
             report.dropped = results.dropped
         }

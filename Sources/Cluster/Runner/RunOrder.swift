@@ -70,6 +70,8 @@ extension RunOrder {
         body.bytes?.count ?? .max <= 2_048 && inputBytes <= 1_024 && secrets.values.isEmpty
     }
 
+    package var isHTTPCall: Bool { if case .http = spec.task { true } else { false } }
+
     var inputBytes: Int { grant.inputs.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
 }
 

@@ -15,7 +15,7 @@ package enum RunnerRequest: Equatable, Sendable {
     /// The session whose runs may start and continue; `nil` ends all runs.
     case trust(SessionTrust?)
     case start(RunOrder)
-    /// Several starts of one job; since version 5.
+    /// Any number of small orders; since version 6.
     case startBatch(OrderBatch)
     case kill(KillOrder)
     /// The store has recorded the run's end, so the runner may forget the run.
@@ -55,6 +55,8 @@ package enum RunnerEvent: Equatable, Sendable {
     case known(RunOrder)
     /// A run's outcome, resent on every connection until ``RunnerRequest/recorded(_:)``.
     case report(RunReport)
+    /// Like ``report(_:)``, for one or more runs that ended together; since version 6.
+    case reportBatch([RunReport])
     /// The runner has sent all the state that it had at the handshake.
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
@@ -76,9 +78,9 @@ package enum RunnerEvent: Equatable, Sendable {
 /// (release 0.1.0) stays supported. A later feature is used only if both sides support it. Version
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
-/// lets tasks continue through a store outage, and adds their local time. Version 5 adds batches
-/// and reports of slow calls.
-package let runnerProtocolVersions = ProtocolVersions(1...5)
+/// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
+/// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
+package let runnerProtocolVersions = ProtocolVersions(1...6)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
 private typealias Line = KeyedMapping<LineKey>
@@ -125,8 +127,9 @@ extension RunnerRequest {
         // Since version 4.
         case successor
         // Since version 5.
-        case startBatch = "start-batch"
         case recordedBatch = "recorded-batch"
+        // Since version 6.
+        case startBatch = "start-batch"
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -211,6 +214,7 @@ extension RunnerEvent {
     private enum MessageType: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
         case slowCalls = "slow-calls"
+        case reportBatch = "report-batch"
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -220,8 +224,8 @@ extension RunnerEvent {
         case .hello(let versions): (.hello, versions.members)
         case .rule(let path): (.rule, [.path: .string(path)])
         case .known(let order): (.known, [.order: order.value])
-        case .report(let report):
-            (.report, [.report: .verbatim(String(decoding: report.row.objectJSON, as: UTF8.self))])
+        case .report(let report): (.report, [.report: report.value])
+        case .reportBatch(let reports): (.reportBatch, [.table: RunReport.table(of: reports)])
         case .ready: (.ready, [:])
         case .callback(let number, let isKnown):
             (.callback, [.number: .integer(number), .known: .bool(isKnown)])
@@ -247,6 +251,9 @@ extension RunnerEvent {
         case .rule: return .rule(path: line.text(.path))
         case .known: return line[.order].flatMap(RunOrder.init).map { .known($0) }
         case .report: return line[.report].flatMap(RunReport.init).map { .report($0) }
+        case .reportBatch:
+            let reports = RunReport.all(in: line[.table] ?? .null)
+            return reports.isEmpty ? nil : .reportBatch(reports)
         case .ready: return .ready
         case .callback:
             guard let number = line.number, let isKnown = line[.known]?.bool else { return nil }

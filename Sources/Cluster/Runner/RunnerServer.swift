@@ -23,6 +23,8 @@ package actor RunnerServer: EventLoopActor {
     private var version: Int64 = 1
     /// The connected node's pending requests, which are dropped when a new connection arrives.
     private var requests = RequestQueue()
+    /// The reports of this turn of the loop, which are sent together.
+    private var unsentReports: [RunReport] = []
     let decoder: SideThread
     /// The hold: a file kept locked during runs, so that a restarting node does not appear dead.
     private var hold: (path: String, lock: FileLock)?
@@ -62,7 +64,7 @@ package actor RunnerServer: EventLoopActor {
             }
             $0.sendMessages = { [weak self] order in
                 self?.assumeIsolated {
-                    if $0.hasGreeted { $0.node?.send(RunnerEvent.messages(order).line) }
+                    if $0.hasGreeted { $0.send(.messages(order)) }
                 }
             }
         }
@@ -90,6 +92,7 @@ package actor RunnerServer: EventLoopActor {
     package func close() {
         if let listener { loop.unwatch(listener.descriptor) }
         listener = nil
+        sendReports()
         node?.close()
         node = nil
         holdForUnrecordedEnds()
@@ -101,15 +104,36 @@ package actor RunnerServer: EventLoopActor {
     /// The report is sent again on each new connection until the store has recorded it.
     func send(_ report: RunReport) {
         let kept = manager?.assumeIsolated { $0.unrecorded[report.run] }
-        if hasGreeted { node?.sendBatched(kept?.line ?? RunnerEvent.report(report).line) }
+        if hasGreeted {
+            unsentReports.append(report)
+            if unsentReports.count == 1 { schedule { $0.sendReports() } }
+        }
         // If runner and node both died now, another node would repeat this finished run.
         if kept?.isRepeatedIfLost == true { holdForUnrecordedEnds() }
         releaseHold()
     }
 
+    private func sendReports() {
+        for reports in exchange(&unsentReports, with: []).slices(ofAtMost: OrderBatch.countLimit) {
+            if version >= 6, case let line = RunnerEvent.reportBatch(Array(reports)).line,
+                line.count <= LineChannel.lineLimit
+            {
+                node?.send(line)
+            } else {
+                for report in reports { node?.sendBatched(RunnerEvent.report(report).line) }
+            }
+        }
+    }
+
+    /// Sends `event` after the reports that came before it.
+    private func send(_ event: RunnerEvent) {
+        sendReports()
+        node?.send(event.line)
+    }
+
     private func send(slowCalls runs: [RunID]) {
         guard hasGreeted, version >= 5, !runs.isEmpty else { return }
-        node?.sendBatched(RunnerEvent.slowCalls(runs).line)
+        send(.slowCalls(runs))
     }
 
     // MARK: Connections
@@ -123,6 +147,7 @@ package actor RunnerServer: EventLoopActor {
         node?.close()
         hasGreeted = false
         requests = RequestQueue()
+        unsentReports = []
         let channel = LineChannel(socket, on: loop)
         node = channel
         channel.start { [weak self, weak channel] event in
@@ -176,8 +201,12 @@ package actor RunnerServer: EventLoopActor {
         case .hello: break
         case .hold(let path): lock(hold: path)
         case .trust(let trust): manager.assumeIsolated { $0.rely(on: trust) }
-        case .start(let order): start([order], journaling: item.intents)
-        case .startBatch(let batch): start(batch.orders, journaling: item.intents)
+        case .start(let order): start([order], journaling: item.intent)
+        case .startBatch(let batch):
+            if batch.unreadableCount > 0 {
+                log.error("runner.unreadable-orders", ["count": "\(batch.unreadableCount)"])
+            }
+            start(batch.orders, journaling: nil)
         case .recordedBatch(let runs): manager.assumeIsolated { $0.recorded(runs) }
         case .kill(let order): manager.assumeIsolated { $0.kill(order) }
         case .recorded(let run): manager.assumeIsolated { $0.recorded(run) }
@@ -185,12 +214,12 @@ package actor RunnerServer: EventLoopActor {
             let isKnown = manager.assumeIsolated {
                 $0.callback(run, token: token, outcome: outcome)
             }
-            node?.send(RunnerEvent.callback(number, isKnown: isKnown).line)
+            send(.callback(number, isKnown: isKnown))
         case .deliver(let number, let delivery):
             // The request number is valid only on the connection that sent it.
             Task { [node] in
                 let attempt = await manager.sender.send(delivery)
-                if node === self.node { node?.send(RunnerEvent.tried(number, attempt).line) }
+                if node === self.node { send(.tried(number, attempt)) }
             }
         case .settled(let run, let outcome): manager.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
@@ -200,7 +229,7 @@ package actor RunnerServer: EventLoopActor {
             }
             let response = manager.assumeIsolated { $0.handleReport(report) }
             prolongHold()
-            node?.send(RunnerEvent.worked(number, response.value).line)
+            send(.worked(number, response.value))
         case .giveBack(let run): manager.assumeIsolated { $0.giveBack(run) }
         case .handOver(let run): manager.assumeIsolated { $0.handle(.handOver, for: run) }
         case .successor(let run, let time):
@@ -234,7 +263,7 @@ package actor RunnerServer: EventLoopActor {
         for order in active { node.send(RunnerEvent.known(order).line) }
         for run in reported {
             node.send(RunnerEvent.known(run.order).line)
-            node.send(run.line)
+            node.send(RunnerEvent.report(run.report).line)
         }
         node.send(RunnerEvent.ready.line)
         send(slowCalls: manager.assumeIsolated { $0.slowCalls })
@@ -245,9 +274,9 @@ package actor RunnerServer: EventLoopActor {
 
     // MARK: Requests
 
-    private func start(_ orders: [RunOrder], journaling intents: [RunJournal.Intent]) {
+    private func start(_ orders: [RunOrder], journaling intent: RunJournal.Intent?) {
         for order in orders { newTenants[order.grant.key.job] = order.name.tenant }
-        if acceptsStarts { manager?.assumeIsolated { $0.start(orders, journaling: intents) } }
+        if acceptsStarts { manager?.assumeIsolated { $0.start(orders, journaling: intent) } }
     }
 
     private func lock(hold path: String) {
@@ -315,7 +344,7 @@ package actor RunnerServer: EventLoopActor {
         Task {
             await manager.stopAll(grace: grace)
             hasStopped = true
-            node?.send(RunnerEvent.stopped.line)
+            send(.stopped)
             if node == nil { beginExit() }
         }
     }

@@ -40,7 +40,7 @@ final class SpecCache: Sendable {
         guard let spec = ifValid({ try JobDocument.decodeBody(Array(text.utf8)).spec }) else {
             return nil
         }
-        let compiled = SharedSpec(compiling: spec)
+        let compiled = SharedSpec(compiling: spec, decodedFrom: text)
         remember(compiled, text, by: digest)
         return compiled
     }

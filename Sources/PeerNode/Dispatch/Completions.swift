@@ -33,8 +33,8 @@ package actor Completions: EventLoopActor {
 
     /// A notification to the rest of the node after the store has responded to a batch.
     package enum Update {
-        /// The store has recorded the run's end, or never will.
-        case recorded(RunID)
+        /// The store has recorded the ends of these runs, or never will.
+        case recorded([RunID])
         /// Other runs may start now.
         case triggered
         /// Some of the runs have failed.
@@ -53,17 +53,20 @@ package actor Completions: EventLoopActor {
     }
 
     private static let batchLimit = 200
-    private static let batchDelay = Duration.milliseconds(5)
 
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let log: DaemonLog
+    /// The longest that a completion waits for others to share its commit.
+    private let batchDelay: Duration
     private let notify: @Sendable (Update) -> Void
     /// The time at which each lane first tried to deliver its current batch.
     private var firstAttempts: [Lane: MonotonicInstant] = [:]
     /// The queued completions by lane; a lane has an entry for as long as it is being delivered.
     private var lanes: [Lane: [Item]] = [:]
     private var waiting: Set<RunID> = []
+    /// The lanes that are waiting for more completions, each with the time at which it stops.
+    private var collecting: [Lane: MonotonicInstant] = [:]
     private let newLanes = Mailbox<Lane>()
 
     /// Creates the queues, which are idle until ``run()``; `notify` is called on the loop.
@@ -71,11 +74,13 @@ package actor Completions: EventLoopActor {
         loop: EventLoop,
         store: any LeaseStore,
         log: DaemonLog,
+        batchDelay: Duration = .milliseconds(5),
         notify: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.log = log
+        self.batchDelay = batchDelay
         self.notify = notify
     }
 
@@ -97,8 +102,20 @@ package actor Completions: EventLoopActor {
     }
 
     private func enqueue(_ item: Item, in lane: Lane) {
-        if lanes[lane] == nil { newLanes.post(lane) }
+        if lanes[lane] == nil {
+            let end = SystemClock.monotonic + batchDelay
+            collecting[lane] = end
+            schedule(at: end) { if $0.collecting[lane] == end { $0.flush(lane) } }
+        }
         lanes[lane, default: []].append(item)
+        if item.isAwaited { flush(lane) }
+    }
+
+    /// Sends the ends of the job's timers now, so that they do not lag behind its next claim.
+    func flush(timersOf job: UID) { flush(.timers(job)) }
+
+    private func flush(_ lane: Lane) {
+        if collecting.removeValue(forKey: lane) != nil { newLanes.post(lane) }
     }
 
     /// Delivers until the surrounding task is cancelled.
@@ -112,10 +129,6 @@ package actor Completions: EventLoopActor {
 
     /// Sends the lane's batches until it is empty, retrying failures and splitting rejected ones.
     private func deliverAll(of lane: Lane) async {
-        // Wait briefly, so that runs that end together share one commit.
-        if lanes[lane]?.contains(where: \.isAwaited) == false {
-            await loop.sleep(for: Self.batchDelay)
-        }
         var failures = 0
         while let batch = nextBatch(of: lane) {
             do throws(StoreError) {
@@ -162,9 +175,10 @@ package actor Completions: EventLoopActor {
                 logOutcome(verdict, of: end.completion)
             }
             waiting.remove(end.completion.run)
-            notify(.recorded(end.completion.run))
         }
-        notify(.timersEnded(job, outcome, runs: ends.map(\.completion.run)))
+        let runs = ends.map(\.completion.run)
+        notify(.recorded(runs))
+        notify(.timersEnded(job, outcome, runs: runs))
     }
 
     private func deliver(_ batch: [Item]) async throws(StoreError) {
@@ -177,8 +191,8 @@ package actor Completions: EventLoopActor {
             logOutcome(outcome, of: end)
             if outcome.closesSpan(after: end) { notify(.spanEnded(end.run)) }
             waiting.remove(end.run)
-            notify(.recorded(end.run))
         }
+        notify(.recorded(ends.map(\.run)))
     }
 
     private func logOutcome(_ outcome: FinishOutcome, of completion: Completion) {

@@ -21,6 +21,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         /// This node's copy of these jobs is behind the store.
         case refresh([UID])
         case finish(Completions.Item)
+        /// The slots of this job's finished timers are about to be refilled.
+        case claimingTimers(UID)
         /// A claim has created pending runs (triggers), which this node or others can claim.
         case triggered
         /// The store has an order to end a timer's run here.
@@ -42,6 +44,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// The claim requests so far, the jobs and triggers in them, and those lost to other nodes.
     private(set) var claimCounts = (sent: 0, items: 0, lost: 0)
     private var ends = CompletionBatch()
+    /// The source of the retries' jitter; the system's generator makes a system call each time.
+    private var jitter = SeededGenerator(seed: .random(in: 0 ... .max))
     private let work = Mailbox<Work>()
 
     /// Creates a dispatcher, which is idle until ``run()`` is called.
@@ -106,12 +110,14 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }
     }
 
-    /// Handles a local run's end: forwards its completion and frees its slot, batched with others.
-    package func recordEnd(_ report: RunReport) {
-        let waiting = machine.scheduling.waitingForSlots
-        guard let delay = ends.add(report, waiting: waiting, slots: machine.slots) else { return }
-        schedule(after: delay) { [round = ends.round] in
-            if let reports = $0.ends.take(round) { $0.handle(.ended(reports)) }
+    /// Forwards the completions of local runs and frees their slots, batched with others.
+    package func recordEnds(_ reports: [RunReport]) {
+        let (waiting, slots) = (machine.scheduling.waitingForSlots, machine.slots)
+        for report in reports {
+            guard let delay = ends.add(report, waiting: waiting, slots: slots) else { continue }
+            schedule(after: delay) { [round = ends.round] in
+                if let reports = $0.ends.take(round) { $0.handle(.ended(reports)) }
+            }
         }
     }
 
@@ -175,7 +181,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
-                let completion = run.completion(chance: .random(in: 0..<1))
+                let completion = run.completion(chance: .random(in: 0..<1, using: &jitter))
                 let timer = run.timer.map { (job: run.report.key.job, key: $0) }
                 notify(.finish(.init(session: run.session, completion: completion, timer: timer)))
             case .timers(let action): perform(action)
@@ -194,7 +200,9 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     private func perform(_ action: TimerAction) {
         switch action {
         case .readSummary: work.post { await $0.readSummary() }
-        case .claim(let job, let claim): work.post { await $0.send(claim, of: job) }
+        case .claim(let job, let claim):
+            notify(.claimingTimers(job))
+            work.post { await $0.send(claim, of: job) }
         case .audit(let job, let through): work.post { await $0.audit(job, through: through) }
         case .kill(let order): notify(.kill(order))
         case .close(let job, let end):

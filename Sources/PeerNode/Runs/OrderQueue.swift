@@ -18,7 +18,7 @@ struct OrderQueue {
     /// The limit on unacknowledged bytes, which one final order may exceed.
     static let window = 64 << 10
     /// How many orders are encoded together, at most.
-    private static let batch = 64
+    private static let batch = OrderBatch.countLimit
 
     /// The queue of each tenant, which may still contain removed orders.
     private var byTenant: [String: ArraySlice<RunOrder>] = [:]
@@ -60,7 +60,11 @@ struct OrderQueue {
     /// Removes `order` and ends its tenant's turn; returns whether it was queued.
     mutating func remove(_ order: RunOrder) -> Bool {
         guard waiting.remove(order.grant.run) != nil else { return false }
-        let tenant = order.name.tenant
+        endTurn(of: order.name.tenant)
+        return true
+    }
+
+    private mutating func endTurn(of tenant: String) {
         var rest = byTenant.removeValue(forKey: tenant) ?? []
         while let first = rest.first, !contains(first.grant.run) { rest.removeFirst() }
         turns.removeAll { $0 == tenant }
@@ -68,12 +72,18 @@ struct OrderQueue {
             byTenant[tenant] = rest
             turns.append(tenant)
         }
-        return true
     }
 
     /// Removes the orders of `line`, or none if one has left the queue since it was encoded.
     mutating func removeOrders(of line: Line) -> Bool {
-        line.orders.allSatisfy { contains($0.grant.run) } && line.orders.allSatisfy { remove($0) }
+        guard line.orders.allSatisfy({ contains($0.grant.run) }) else { return false }
+        var tenants: [String] = []
+        for order in line.orders {
+            waiting.remove(order.grant.run)
+            if tenants.last != order.name.tenant { tenants.append(order.name.tenant) }
+        }
+        for tenant in tenants { endTurn(of: tenant) }
+        return true
     }
 
     mutating func recordSent(_ line: Line) {

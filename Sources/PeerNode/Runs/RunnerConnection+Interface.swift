@@ -9,7 +9,8 @@ extension RunnerConnection {
     package enum Update: Sendable {
         /// The orders of the runs that this node's previous process started.
         case known([RunOrder])
-        case report(RunReport)
+        /// The outcomes of runs that ended together.
+        case reports([RunReport])
         /// These HTTP calls are waiting for slow servers.
         case slowCalls([RunID])
         /// A run asks the node to send its messages.

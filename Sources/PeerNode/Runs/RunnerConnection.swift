@@ -45,8 +45,6 @@ package actor RunnerConnection: EventLoopActor {
     private var liveness = RunnerLiveness()
     private var isEncoding = false
     private var isEncodingScheduled = false
-    /// The recorded runs of which the runner has not been notified yet.
-    private var acknowledged: [RunID] = []
     /// The number of the echo request whose response acknowledges the orders sent so far.
     private var pendingAck: Int64?
     /// The requests that must be sent after the orders of their runs.
@@ -175,19 +173,12 @@ package actor RunnerConnection: EventLoopActor {
         if let path { send(.hold(path: path)) }
     }
 
-    /// Notifies the runner that the store has recorded the end of `run`.
-    package func acknowledge(_ run: RunID) {
-        acknowledged.append(run)
-        if acknowledged.count == 1 { schedule { $0.sendAcknowledgements() } }
-        unrecorded.remove(run)
-        replaceIfIdle()
-    }
-
-    private func sendAcknowledgements() {
-        let runs = exchange(&acknowledged, with: [])
-        guard isReady, !runs.isEmpty else { return }
+    /// Notifies the runner that the store has recorded the ends of `runs`.
+    package func acknowledge(_ runs: [RunID]) {
         let requests = version >= 5 ? [.recordedBatch(runs)] : runs.map(RunnerRequest.recorded)
-        for request in requests { channel?.sendBatched(request.line) }
+        for request in requests where isReady { channel?.sendBatched(request.line) }
+        unrecorded.subtract(runs)
+        replaceIfIdle()
     }
 
     /// Forwards an asynchronous run's outcome, and returns whether its token is known.
@@ -333,7 +324,6 @@ package actor RunnerConnection: EventLoopActor {
 
     package func close() {
         isClosed = true
-        sendAcknowledgements()
         channel?.close()
         channel = nil
         isReady = false
@@ -343,7 +333,6 @@ package actor RunnerConnection: EventLoopActor {
 
     private func send(_ request: RunnerRequest) {
         guard isReady else { return }
-        sendAcknowledgements()
         channel?.send(request.line)
     }
 
@@ -364,7 +353,7 @@ package actor RunnerConnection: EventLoopActor {
         isEncodingScheduled = false
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
-        let (orders, inBatches) = (queue.next, version >= 5)
+        let (orders, inBatches) = (queue.next, version >= 6)
         encoder.compute(isSmall: orders.allSatisfy(\.isSmall)) { [room = queue.capacity] in
             OrderQueue.encode(of: orders, filling: room, inBatches: inBatches)
         } then: { [weak self, weak channel] lines in
@@ -507,17 +496,8 @@ package actor RunnerConnection: EventLoopActor {
         case .rule(let path):
             if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
-        case .report(var report):
-            // The order of a previous process's run must precede that run's report.
-            if !isReady, ordered[report.run] == nil, let order = known[report.run] {
-                notify(.known([order]))
-            }
-            let listed = known.removeValue(forKey: report.run)
-            let order = ordered.removeValue(forKey: report.run) ?? listed
-            if version < 4 { report.recordIgnoredInterpreter(of: order?.spec.task) }
-            if let order, !order.spec.mailTo.isEmpty { notify(.output(report, of: order.spec)) }
-            if mismatch == .olderRelease { unrecorded.insert(report.run) }
-            notify(.report(report))
+        case .report(let report): notify(.reports([accept(report)]))
+        case .reportBatch(let reports): notify(.reports(reports.map(accept)))
         case .slowCalls(let runs): notify(.slowCalls(runs))
         case .ready: becomeReady()
         case .worked(let number, let answer): completeReport(number, answer)
@@ -538,6 +518,20 @@ package actor RunnerConnection: EventLoopActor {
             receive(LineChannel.Event.ended)
         case .stopped: stopped()
         }
+    }
+
+    /// Forgets the order of a run that has ended, and returns the report to pass on.
+    private func accept(_ received: RunReport) -> RunReport {
+        var report = received
+        let listed = known.removeValue(forKey: report.run)
+        let own = ordered.removeValue(forKey: report.run)
+        // The order of a previous process's run must precede that run's report.
+        if !isReady, own == nil, let listed { notify(.known([listed])) }
+        let order = own ?? listed
+        if version < 4 { report.recordIgnoredInterpreter(of: order?.spec.task) }
+        if let order, !order.spec.mailTo.isEmpty { notify(.output(report, of: order.spec)) }
+        if mismatch == .olderRelease { unrecorded.insert(report.run) }
+        return report
     }
 
     private func becomeReady() {

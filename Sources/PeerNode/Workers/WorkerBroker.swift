@@ -97,7 +97,7 @@ actor WorkerBroker: EventLoopActor {
         stepSoon()
     }
 
-    func runEnded(_ run: RunID) { machine.remove(run) }
+    func runsEnded(_ runs: [RunID]) { for run in runs { machine.remove(run) } }
 
     /// Throws if the reporting worker should use another node.
     func admit(_ report: WorkReport) throws(Problem) {

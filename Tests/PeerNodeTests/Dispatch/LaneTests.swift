@@ -234,8 +234,8 @@ import Vocabulary
             store: store,
             log: DaemonLog(name: "test", minimumLevel: .error)
         ) { update in
-            guard case .recorded(let run) = update else { return }
-            _ = recorded.withLock { $0.insert(run.text) }
+            guard case .recorded(let runs) = update else { return }
+            recorded.withLock { $0.formUnion(runs.map(\.text)) }
         }
         let running = Task { await completions.run() }
         await completions.add(item("shop-1", .flows(tenant: "shop")))
@@ -249,6 +249,32 @@ import Vocabulary
         store.gate.open()
         try await requireEventually { await completions.count == 0 }
         #expect(store.states.withLock { $0 } == Array(repeating: .succeeded, count: 4))
+        running.cancel()
+        await running.value
+    }
+
+    @Test func `the ends of timers are sent together when their job claims again`() async throws {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let commits = Mutex<[[String]]>([])
+        let completions = Completions(
+            loop: loop,
+            store: SmallStore(),
+            log: DaemonLog(name: "test", minimumLevel: .error),
+            batchDelay: .seconds(3_600)
+        ) { update in
+            guard case .recorded(let runs) = update else { return }
+            commits.withLock { $0.append(runs.map(\.text)) }
+        }
+        let running = Task { await completions.run() }
+        for (run, job) in [("a1", "a"), ("b1", "b"), ("a2", "a")] {
+            await completions.add(
+                modified(item(run, .plain)) { $0.timer = (UID(job), TimerKey(run)) }
+            )
+        }
+        await completions.flush(timersOf: UID("a"))
+        try await requireEventually { await completions.count == 1 }
+        #expect(commits.withLock { $0 } == [["a1", "a2"]])
         running.cancel()
         await running.value
     }
@@ -277,6 +303,15 @@ import Vocabulary
 
 /// Refuses every batch that has the run `huge`, or results.
 private final class SmallStore: PartialStore {
+    func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> TimerOutcome {
+        modified(TimerOutcome(at: .epoch)) {
+            $0.ends = order.ids.map { _ in .recorded(retry: nil) }
+        }
+    }
+
     func finish(
         _ session: SessionID,
         completions: [Completion]
