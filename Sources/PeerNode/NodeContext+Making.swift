@@ -61,10 +61,10 @@ private struct NodeBuilder {
             // These actors all run on this loop, so a start waits for nothing else. Completions
             // bypass the event queue too, because a stopping node would miss them there.
             switch update {
-            case .start(let order):
-                runner.assumeIsolated { $0.start(order) }
-                broker.assumeIsolated { $0.offer(order) }
-                copier?.track(order)
+            case .start(let orders):
+                runner.assumeIsolated { $0.start(orders) }
+                broker.assumeIsolated { for order in orders { $0.offer(order) } }
+                for order in orders { copier?.track(order) }
             case .finish(let end): completions.assumeIsolated { $0.add(end) }
             case .claimingTimers(let job): completions.assumeIsolated { $0.flush(timersOf: job) }
             default: eventQueue.post(.dispatcher(update))

@@ -151,7 +151,7 @@ final class BigOrderTests: Sendable {
         let link = await link(ordering: [])
         let orders = (0..<5).map { _ in order(of: "bank", bytes: 1) }
         let runs = orders.map(\.grant.run)
-        await link.schedule { for order in orders { $0.start(order) } }
+        await link.start(orders)
         try await requireEventually { runner.started == runs }
         await link.acknowledge(runs)
         let batch = try #require(OrderBatch(leading: orders[...]))

@@ -141,7 +141,8 @@ package final class RunJournal {
     ) throws(SystemError) -> Int {
         let calls = orders.prefix(OrderBatch.countLimit).prefix { order in
             let run = order.grant.run
-            return order.isHTTPCall && prepared[run] == nil && !journaled.contains(run)
+            return order.isHTTPCall && order.unjournaledInputs.isEmpty && prepared[run] == nil
+                && !journaled.contains(run)
                 && isNew(run)
         }
         guard let batch = OrderBatch(leading: calls) else { return 0 }

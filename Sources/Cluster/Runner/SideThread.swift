@@ -18,13 +18,14 @@ package final class SideThread: Sendable {
 
     /// Runs `work` after all earlier work, and passes the result to `completion` on the loop.
     ///
-    /// `isSmall` work is cheaper than waking a thread, so it runs on the loop and out of order.
+    /// `isSmall` work is cheaper than waking a thread, so it is done at once, out of order. The
+    /// caller must then be on the loop.
     package func compute<Result: Sendable>(
         isSmall: Bool = false,
         _ work: @escaping @Sendable () -> Result,
         then completion: @escaping @Sendable (Result) -> Void
     ) {
-        if isSmall { return home.call { completion(work()) } }
+        if isSmall { return completion(work()) }
         own.call { [home] in
             let result = work()
             home.call { completion(result) }

@@ -11,7 +11,8 @@ package import Vocabulary
 package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
-        case start(RunOrder)
+        /// Start the runs that one claim has won.
+        case start([RunOrder])
         /// Notify the other nodes of the time up to which groups of jobs need no more claims.
         case settle([VirtualShardProgressReport])
         /// Notify the other nodes that this node has no slot for these due runs.
@@ -169,13 +170,16 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     /// Passes `event` to the machine, and performs the resulting actions.
     package func handle(_ event: DispatchMachine.Event) {
+        var orders: [RunOrder] = []
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in machine.handle(event, at: now) {
             switch action {
             case .loadDefinitions(let id, let uids): work.post { await $0.load(uids, for: id) }
             case .claim(let id, let items, let session):
                 work.post { await $0.claim(id, items, session) }
-            case .start(let order): start(order)
+            case .start(let order):
+                logStart(of: order)
+                orders.append(order)
             case .successor(let run, let time): notify(.successor(of: run, at: time))
             case .survey(let survey): work.post { await $0.fill(in: survey) }
             case .refuse(let grant, let why):
@@ -195,6 +199,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
             case .wake(let instant): wake(at: instant)
             }
         }
+        if !orders.isEmpty { notify(.start(orders)) }
     }
 
     private func perform(_ action: TimerAction) {
@@ -224,10 +229,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
-    /// Logs the start of a run and passes its order on to the runner.
-    private func start(_ order: RunOrder) {
+    private func logStart(of order: RunOrder) {
         let grant = order.grant
-        defer { notify(.start(order)) }
         // Timer runs are not logged: they come by the thousand, and their records hold all of this.
         guard grant.cause.timer == nil else { return }
         log.info(

@@ -44,7 +44,6 @@ package actor RunnerConnection: EventLoopActor {
     private var queue = OrderQueue()
     private var liveness = RunnerLiveness()
     private var isEncoding = false
-    private var isEncodingScheduled = false
     /// The number of the echo request whose response acknowledges the orders sent so far.
     private var pendingAck: Int64?
     /// The requests that must be sent after the orders of their runs.
@@ -100,11 +99,15 @@ package actor RunnerConnection: EventLoopActor {
 
     // MARK: Orders
 
-    package func start(_ order: RunOrder) {
-        ordered[order.grant.run] = order
-        enqueue(order)
-        // The other orders of the same claim arrive in this turn of the loop.
-        if !exchange(&isEncodingScheduled, with: true) { schedule { $0.encodeNext() } }
+    package func start(_ order: RunOrder) { start([order]) }
+
+    /// Sends the orders of one claim together; small ones leave before this returns, if they fit.
+    package func start(_ orders: [RunOrder]) {
+        for order in orders {
+            ordered[order.grant.run] = order
+            enqueue(order)
+        }
+        encodeNext()
     }
 
     /// Queues `order`, or ends its run if the runner cannot take it; while no runner is ready, the
@@ -350,7 +353,6 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Encodes and sends queued orders, until the runner must acknowledge those already sent.
     private func encodeNext() {
-        isEncodingScheduled = false
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
         let (orders, inBatches) = (queue.next, version >= 6)
@@ -378,7 +380,9 @@ package actor RunnerConnection: EventLoopActor {
                 for order in line.orders { fail(order, Reasons.endings.notStarted(why)) }
                 continue
             }
-            channel.sendBatched(line.bytes)
+            channel.send(line.bytes)
+            // A write that fails ends the connection, which replaces the queue.
+            guard self.channel === channel else { return }
             queue.recordSent(line)
         }
         sendDeferredRequests()

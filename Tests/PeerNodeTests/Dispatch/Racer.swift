@@ -53,7 +53,7 @@ struct Racer: Sendable {
             machine: DispatchMachine(me: me, scheduler: scheduler, slots: slots),
             log: DaemonLog(name: "test", minimumLevel: .error),
             definitions: { uids in definitions.filter { uids.contains($0.key) } },
-            notify: { if case .start(let order) = $0 { start(order) } }
+            notify: { if case .start(let orders) = $0 { for order in orders { start(order) } } }
         )
     }
 

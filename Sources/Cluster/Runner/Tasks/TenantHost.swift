@@ -3,6 +3,7 @@
 internal import HTTPClient
 internal import LockLease
 internal import Platform
+internal import Synchronization
 internal import Vocabulary
 
 /// One tenant's permissions and resources on this host, as the host's owner allows them.
@@ -36,7 +37,7 @@ struct TenantHost: Sendable {
             task.directory = home.isEmpty ? "/" : home
         }
         let permit = try suggestingOtherNodes {
-            try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
+            try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? Self.ownName)
         }
         if task.script != nil { task.form = .program(permit.command) }
         let user = try task.user.map(Self.lookUp)
@@ -197,5 +198,18 @@ extension SpawnError {
         do { return try body() } catch {
             throw .forbidden((error as? ValidationError)?.detail ?? "\(error)")
         }
+    }
+}
+
+extension TenantHost {
+    private static let knownOwnName = Mutex<String?>(nil)
+
+    /// The name of the runner's user, which is looked up only until the name service has found it.
+    private static var ownName: String {
+        if let name = knownOwnName.withLock({ $0 }) { return name }
+        let user = HostUser.own
+        // An unknown user is named by its id.
+        if user.name != "\(user.userID)" { knownOwnName.withLock { $0 = user.name } }
+        return user.name
     }
 }
