@@ -149,6 +149,12 @@ struct EasyHandle: ~Copyable {
         }
     }
 
+    /// Limits curl to sending the request once more; call it when a connection has been chosen.
+    ///
+    /// curl resends a request whenever a reused connection closes without a response, and would
+    /// otherwise try up to five more of the idle ones.
+    func resendOnlyOnNewConnection() { set(CURLOPT_FRESH_CONNECT, 1) }
+
     var status: Int { unsafe ccurl_status(pointer) }
     /// Whether a connection was established, including a reused one, whose connect time is zero.
     var isConnected: Bool { unsafe ccurl_connect_time(pointer) > 0 || hasSent }

@@ -90,6 +90,7 @@ final class Transfer {
     /// rule.
     private func allows(_ address: String) -> Bool {
         wasReady = true
+        easy.resendOnlyOnNewConnection()
         guard mayConnect(to: NumericAddress.bytes(address)) else {
             refusedAddress = refusedAddress ?? address
             return false
