@@ -75,6 +75,8 @@ struct TimerDispatch: Sendable {
 extension DispatchMachine {
     /// After this many reads of the timer summary, a node checks all jobs for orphaned runs.
     private static let summariesPerAudit = 15
+    /// It also checks after each of its first reads, for the claims of its previous process.
+    private static let initialAudits = 3
     /// How long this node assumes that a claim without a response may still be committed.
     private static let unconfirmedClaimTimeout = Duration.seconds(30)
 
@@ -217,6 +219,7 @@ extension DispatchMachine {
             guard let oldest = found.oldest[.running], oldest <= through,
                 isUnsure || own.contains(job)
                     || assignment?.lanes.contains(TimerLanes(lane: 0)) == true
+                    || timers.summaryCount <= Self.initialAudits
                     || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
             else { continue }
             actions.append(.timers(.audit(job, through: through)))

@@ -211,6 +211,17 @@ import Vocabulary
         #expect(node.timers(.failed).map(\.run?.state) == [.lost] && node.started.count == 1)
     }
 
+    @Test(arguments: 0..<6)
+    func `soon gives back what its previous process claimed, whatever its lanes`(peers: Int) throws
+    {
+        var node = try TimerNode(beside: (0..<peers).map { "peer-\($0)" })
+        try node.set(in: .zero, isTold: false)
+        try node.claim(as: node.session)
+        try node.wait(.seconds(5))
+        let timers = node.timers(.waiting) + node.timers(.running)
+        #expect(timers.map(\.attempts.first?.state) == [.returned])
+    }
+
     @Test func `closes another node's run only once that node is dead`() throws {
         var node = try TimerNode { $0.spec.nodeLoss = .retry(limit: 1) }
         let other = try node.store.openSession(
