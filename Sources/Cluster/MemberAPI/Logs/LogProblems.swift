@@ -89,7 +89,10 @@ package final class LogProblems: Catalogue {
     package let logOfSilentTimer = ProblemType<RunID>(
         "log-of-silent-timer",
         .notFound,
-        "Run {run} has no log. A timer's run gets one when it prints something or fails.",
+        """
+        Run {run} has no log. A timer's run gets one when it prints something or fails, and loses \
+        it once it is beyond the job's keep settings.
+        """,
         hint: "rota run show {run}"
     )
 }
