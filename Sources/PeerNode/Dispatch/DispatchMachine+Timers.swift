@@ -49,6 +49,10 @@ struct TimerDispatch: Sendable {
     var summaryRequestedAt: MonotonicInstant?
     var nextSummary: MonotonicInstant?
     var summaryCount = 0
+    /// The store's clock in the first summary that this process received.
+    var firstSummaryTime: Instant?
+    /// Whether an audit has covered everything that this node's previous process may have claimed.
+    var hasAuditedPreviousProcess = false
     /// The time of the pending wake-up, if one has been requested.
     var alarm: MonotonicInstant?
     /// The job of each open run.
@@ -75,8 +79,6 @@ struct TimerDispatch: Sendable {
 extension DispatchMachine {
     /// After this many reads of the timer summary, a node checks all jobs for orphaned runs.
     private static let summariesPerAudit = 15
-    /// It also checks after each of its first reads, for the claims of its previous process.
-    private static let initialAudits = 3
     /// How long this node assumes that a claim without a response may still be committed.
     private static let unconfirmedClaimTimeout = Duration.seconds(30)
 
@@ -209,6 +211,15 @@ extension DispatchMachine {
         timers.summaryCount += 1
         let isUnsure = hasUnconfirmedClaims(at: now)
         let through = isUnsure ? summary.clock : summary.clock - TimerQueues.summaryInterval
+        let auditsAll =
+            isUnsure || !timers.hasAuditedPreviousProcess
+            || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
+        // The previous process's last claim may have been committed a little after this one began.
+        let firstTime = timers.firstSummaryTime ?? summary.clock
+        timers.firstSummaryTime = firstTime
+        if through >= firstTime + TimerQueues.summaryInterval {
+            timers.hasAuditedPreviousProcess = true
+        }
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {
@@ -217,10 +228,8 @@ extension DispatchMachine {
                 timers.queues.recordOldest(job, oldest: oldest, at: summary.clock, assignment)
             }
             guard let oldest = found.oldest[.running], oldest <= through,
-                isUnsure || own.contains(job)
+                auditsAll || own.contains(job)
                     || assignment?.lanes.contains(TimerLanes(lane: 0)) == true
-                    || timers.summaryCount <= Self.initialAudits
-                    || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
             else { continue }
             actions.append(.timers(.audit(job, through: through)))
         }

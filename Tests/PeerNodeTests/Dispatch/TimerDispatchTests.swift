@@ -214,9 +214,15 @@ import Vocabulary
     @Test(arguments: 0..<6)
     func `soon gives back what its previous process claimed, whatever its lanes`(peers: Int) throws
     {
-        var node = try TimerNode(beside: (0..<peers).map { "peer-\($0)" })
+        let names = (0..<peers).map { "peer-\($0)" }
+        var node = try TimerNode(beside: names)
         try node.set(in: .zero, isTold: false)
         try node.claim(as: node.session)
+        // Each change of its tags, as when workers reconnect, causes another read of the summary.
+        for count in 1...3 {
+            let own = Candidate(name: NodeName("n1"), tags: ["apps": "\(count)"])
+            try node.handle(.scheduler(.members([own] + names.map { .init(name: NodeName($0)) })))
+        }
         try node.wait(.seconds(5))
         let timers = node.timers(.waiting) + node.timers(.running)
         #expect(timers.map(\.attempts.first?.state) == [.returned])
