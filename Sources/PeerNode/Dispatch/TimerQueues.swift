@@ -10,7 +10,7 @@ internal import Vocabulary
 /// timers are hashed into lanes; a node claims its own lanes at once, and the others after a delay.
 struct TimerQueues: Sendable {
     /// The tenant quota and the pool that a job's timers count against.
-    struct CapacityScope: Equatable {
+    struct CapacityScope: Hashable {
         let tenant: String
         let pool: String?
     }
@@ -30,6 +30,8 @@ struct TimerQueues: Sendable {
         /// in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
+        /// Where runs have ended while the claim was in flight, which its response may not reflect.
+        var freedMeanwhile: Set<CapacityScope> = []
         /// The workers whose slots the claim reserves; `nil` if it reserves the node's.
         var worker: WorkerRequirement?
         /// The sequence number of the last claim in which this job won a timer.
@@ -43,6 +45,14 @@ struct TimerQueues: Sendable {
             guard sent == nil, let next else { return nil }
             return max(next, hold?.until ?? next)
         }
+
+        /// Whether the queue is held back by the quota or the pool of `freed`.
+        func isWaiting(for freed: CapacityScope) -> Bool {
+            hold?.blocker == .quota && scope?.tenant == freed.tenant
+                || hold?.blocker == .pool && scope == freed
+        }
+
+        mutating func claimAtOnce() { (hold, next) = (nil, .epoch) }
     }
 
     /// How often the node reads the store's summary of all jobs' timers.
@@ -118,11 +128,12 @@ struct TimerQueues: Sendable {
     /// Wakes the jobs that wait for the pool or quota in which a run of `job` has just ended.
     mutating func release(_ job: UID) {
         guard let freed = queues[job]?.scope else { return }
-        for (other, queue) in queues where queue.scope?.tenant == freed.tenant {
-            let blocker = queue.hold?.blocker
-            guard blocker == .quota || blocker == .pool && queue.scope == freed else { continue }
-            queues[other]?.hold = nil
-            queues[other]?.next = .epoch
+        for (other, queue) in queues {
+            if queue.sent != nil {
+                queues[other]?.freedMeanwhile.insert(freed)
+            } else if queue.isWaiting(for: freed) {
+                queues[other]?.claimAtOnce()
+            }
         }
     }
 
@@ -168,6 +179,7 @@ struct TimerQueues: Sendable {
         queue.next = nil
         queue.worker = worker
         queue.sent = (claim, now.monotonic)
+        queue.freedMeanwhile = []
         queues[job] = queue
         return claim
     }
@@ -198,6 +210,7 @@ struct TimerQueues: Sendable {
         // A worker of a newer build may arrive at any time.
         let revisit = queue.skipped.map { _ in outcome.clock + Self.stealDelay }
         queue.next = [queue.next, next, revisit].compactMap(\.self).min()
+        if queue.freedMeanwhile.contains(where: queue.isWaiting) { queue.claimAtOnce() }
         queues[job] = queue.next == nil ? nil : queue
     }
 

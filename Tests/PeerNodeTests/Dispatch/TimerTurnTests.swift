@@ -13,11 +13,14 @@ import Vocabulary
     private let later = TimerNode.start.advanced(by: .seconds(1))
 
     /// Sends a claim, which `obstacle` holds back until `later`, perhaps after one start.
+    ///
+    /// A run of the job `released` is recorded as ended before the response arrives.
     private mutating func claim(
         _ job: UID,
         wins: Bool = false,
         heldBy obstacle: TimerOutcome.Blocker,
-        in places: TimerQueues.CapacityScope = .init(tenant: "shop", pool: "db")
+        in places: TimerQueues.CapacityScope = .init(tenant: "shop", pool: "db"),
+        meanwhile released: UID? = nil
     ) {
         let draft = TimerClaim(
             by: SessionID(1),
@@ -26,6 +29,7 @@ import Vocabulary
             limit: 9
         )
         _ = queues.send(draft, of: job, at: now)
+        if let released { queues.release(released) }
         let key = RunKey(job: job, scheduledTime: now.wall)
         let grant = Grant(
             run: RunID("R"),
@@ -60,6 +64,25 @@ import Vocabulary
         claim(UID("by-rate"), heldBy: .rate)
         queues.release(UID("a"))
         #expect(queues.due(at: now.wall).map(\.text) == ["same-pool", "same-quota", "a"])
+    }
+
+    @Test mutating func `claim again at once if room became free while they were claiming`() {
+        let (ended, claiming) = (UID("a"), UID("b"))
+        let cases: [(TimerOutcome.Blocker, tenant: String, pool: String, isWoken: Bool)] = [
+            (.pool, "shop", "db", true), (.quota, "shop", "mail", true),
+            (.pool, "shop", "mail", false), (.quota, "bank", "db", false),
+            (.rate, "shop", "db", false),
+        ]
+        for (blocker, tenant, pool, isWoken) in cases {
+            let scope = TimerQueues.CapacityScope(tenant: tenant, pool: pool)
+            queues = TimerQueues()
+            claim(ended, heldBy: .rate)
+            claim(claiming, heldBy: blocker, in: scope, meanwhile: ended)
+            #expect(queues.due(at: now.wall).contains(claiming) == isWoken, "\(blocker) \(scope)")
+            // One end causes only one more claim.
+            claim(claiming, heldBy: blocker, in: scope)
+            #expect(queues.due(at: now.wall).isEmpty)
+        }
     }
 
     @Test mutating func `look past timers of a newer build, until such a worker comes`() {
