@@ -155,6 +155,38 @@ import Vocabulary
         withExtendedLifetime(folder) {}
     }
 
+    @Test func `a burst between two rounds leaves room for the logs of failed timers`() async throws
+    {
+        let copier = copier()
+        func end(_ state: RunState) -> RunID {
+            let order = RunOrder.order(
+                .shell(ShellTask(command: "true")),
+                cause: .timer(TimerKey("a"))
+            )
+            copier.track(order)
+            copier.recordEnd(RunReport(order.grant, state, nil, .unexplained))
+            return order.grant.run
+        }
+        let first = end(.failed)
+        for _ in 0..<PendingCopies.limit { _ = end(.succeeded) }
+        let failed = [first, end(.failed)]
+        for run in failed {
+            try await reader.logs.open(run, job: UID("job"), keep: Retention())
+            _ = try await reader.logs.append(
+                [LogLine(stream: .out, at: .epoch, text: [97])],
+                to: run
+            )
+        }
+        let paths = Mutex<[String]>([])
+        let server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            paths.withLock { $0.append(request.path) }
+            return .json(["end": 2])
+        }
+        await copier.copyRound(to: neighbour(at: server.port))
+        for run in failed { #expect(paths.withLock { $0.contains { $0.contains(run.text) } }) }
+        server.stop()
+    }
+
     @Test func `a job has spare copies, which are not copied again`() async throws {
         let folder = try TestFolder()
         let shelf = try LogCopies(dataFolder: folder.path(""))

@@ -160,6 +160,7 @@ extension RunOrder {
     package static func order(
         _ task: TaskSpec,
         shard: Shard = .whole,
+        cause: Cause = .schedule,
         fence: Int64 = 41,
         tenant: String = "default",
         _ change: (inout JobSpec) -> Void = { _ in }
@@ -180,7 +181,7 @@ extension RunOrder {
         let grant = Grant(
             run: RunID("01RUN\(getpid())X\(number)"),
             key: key,
-            cause: .schedule,
+            cause: cause,
             fence: FencingToken(fence),
             digest: .zero
         )

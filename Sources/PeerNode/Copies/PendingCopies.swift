@@ -23,6 +23,8 @@ struct PendingCopies: Equatable, Sendable {
 
     var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
+    /// The number of runs that have been added since ``dropSurplus()`` was last called.
+    private var newCount = 0
     /// Whether the copy loop is active.
     var isAwake = false
 
@@ -33,6 +35,9 @@ struct PendingCopies: Equatable, Sendable {
     }
 
     mutating func add(_ run: RunID, job: UID, keep: Retention) {
+        newCount += 1
+        // The next round may be many seconds away if the neighbour is slow.
+        if newCount >= Self.limit / 2 { dropSurplus() }
         guard copies.count < Self.limit, copies[run] == nil else { return }
         copies[run] = Copy(job: job, keep: keep)
     }
@@ -59,9 +64,10 @@ struct PendingCopies: Equatable, Sendable {
 
     /// Forgets the logs of successful runs that have more successors than a neighbour keeps.
     ///
-    /// The neighbour would only delete them again, and they would take the room of other jobs' logs
-    /// within ``limit``.
+    /// Retention is about to delete these logs, and they would take the room of other logs within
+    /// ``limit``.
     private mutating func dropSurplus() {
+        newCount = 0
         guard copies.count > LogCopies.spareRuns else { return }
         var byJob: [UID: [RunID]] = [:]
         for (run, copy) in copies where copy.succeededWithOutput && copy.offset == 0 {
