@@ -65,7 +65,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a call that is killed before it is sent reaches no server, and its batch does`()
+    @Test func `a call that is killed before it is sent reaches no server, unlike the others`()
         async throws
     {
         let paths = Mutex<[String]>([])

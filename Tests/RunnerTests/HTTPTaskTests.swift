@@ -83,6 +83,24 @@ import Vocabulary
         #expect(traces?.map(\.value) == ["mine"])
     }
 
+    @Test(arguments: [(nil, "a%2Fb%20%C3%A9"), ("2", "a%2Fb%20%C3%A9/2")] as [(String?, String)])
+    func `a timer's idempotency key has its key and its round`(
+        round: String?,
+        end: String
+    )
+        async throws
+    {
+        let http = ScriptedHTTP(status: 200)
+        var order = RunOrder.order(
+            .http(HTTPTask(url: "http://a/b")),
+            cause: .timer(TimerKey("a/b é"))
+        )
+        order.grant.inputs[InputName.round] = round
+        _ = try await RunFixture(http: http).run(order)
+        let key = http.calls.last?.headers.first { $0.name == "Idempotency-Key" }?.value
+        #expect(key == "00112233445566778899aabbccddeeff/2027-01-15T08:00:00Z/timer/\(end)")
+    }
+
     @Test func `a status that does not count as success fails the run, body and all`() async throws
     {
         let world = try RunFixture(http: ScriptedHTTP(status: 503, chunks: ["busy\n"]))

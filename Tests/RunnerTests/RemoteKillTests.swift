@@ -46,6 +46,62 @@ import Vocabulary
         }
     }
 
+    /// A client in which the 202 has always just arrived when the request is cancelled.
+    private struct LateCancellation: HTTPSending {
+        let server = Server()
+
+        func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse {
+            try await server.send(call)
+        }
+
+        func stream(_ call: HTTPCall, receive: @escaping Receiver) async throws(HTTPClientError) {
+            try await server.stream(call, receive: receive)
+        }
+
+        func start(
+            _ call: HTTPCall,
+            receive: @escaping Receiver,
+            completion: @escaping HTTPSending.Completion
+        ) -> Cancellation {
+            server.asked.withLock { $0.append(call.url) }
+            return {
+                receive(.head(status: 202, headers: [("location", "/work/7")]))
+                completion(nil)
+            }
+        }
+    }
+
+    private func asynchronousCall(in fixture: RunFixture) async -> RunOrder {
+        await fixture.manager.nodeConnected(servingAt: "n1:8471")
+        return .http(
+            modified(HTTPTask(url: "https://a.example/start")) { $0.isAsynchronous = true }
+        )
+    }
+
+    @Test func `reaches the server whose 202 arrives together with the kill`() async throws {
+        let client = LateCancellation()
+        let fixture = try RunFixture(http: client)
+        let order = await asynchronousCall(in: fixture)
+        await fixture.manager.start(order)
+        try await requireEventually { client.server.wasAsked("/start") }
+        await fixture.manager.kill(order.kill(grace: .seconds(5)))
+        #expect(try await fixture.report(of: order).state == .killed)
+        #expect(client.server.wasAsked("/work/7"))
+    }
+
+    @Test func `needs no confirmation if the request was never sent`() async throws {
+        let server = Server()
+        let fixture = try RunFixture(http: server)
+        let order = await asynchronousCall(in: fixture)
+        await fixture.manager.schedule { manager in
+            manager.start(order)
+            // This comes after the run has begun, and before its request is sent.
+            manager.schedule { $0.kill(order.kill()) }
+        }
+        #expect(try await fixture.report(of: order).reason == "killed by ann")
+        #expect(!server.wasAsked("/start"))
+    }
+
     @Test(arguments: [false, true])
     func `is confirmed by an executor's callback, not by its being idle`(
         callsBack: Bool
@@ -86,10 +142,7 @@ import Vocabulary
     {
         let server = Server(isMute: isMute)
         let fixture = try RunFixture(http: server)
-        await fixture.manager.nodeConnected(servingAt: "n1:8471")
-        var task = HTTPTask(url: "https://a.example/start")
-        task.isAsynchronous = true
-        let order = RunOrder.http(task)
+        let order = await asynchronousCall(in: fixture)
         await fixture.manager.start(order)
         try await requireEventually { server.wasAsked("/start") }
         if !isMute {

@@ -17,6 +17,8 @@ final class HTTPRun: ProcesslessTask {
         var plan: HTTPPlan?
         /// Cancels the request that is in flight.
         var cancel: HTTPSending.Cancellation?
+        /// Whether any request has been handed to the client.
+        var hasSent = false
         /// Whether the response is a redirect that will be followed.
         var isRedirected = false
         var status: Int?
@@ -82,9 +84,7 @@ final class HTTPRun: ProcesslessTask {
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.isEnding = true }
         state.withLock { $0.cancel.take() }?()
-        if signal == .terminate, let plan = state.withLock({ $0.isWaiting ? $0.plan : nil }) {
-            cancelRemoteWork(plan, state.withLock(\.location))
-        }
+        if signal == .terminate { cancelRemoteWorkIfEnding() }
         // Defer this, because the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was abandoned")) } }
     }
@@ -147,7 +147,7 @@ extension HTTPRun {
         } completion: { error in
             self.loop.call { self.requestEnded(with: error) }
         }
-        state.withLock { $0.cancel = cancel }
+        state.withLock { ($0.cancel, $0.hasSent) = (cancel, true) }
     }
 
     /// Continues with a fallback or a redirect, or evaluates the response; on the event loop.
@@ -249,7 +249,7 @@ extension HTTPRun {
                 state.isWaiting = true
                 return state.early
             }
-            if let early { finish(ending(by: early)) }
+            if let early { finish(ending(by: early)) } else { cancelRemoteWorkIfEnding() }
             return
         }
         let exit = ExitStatus.httpStatus(status)
@@ -278,8 +278,14 @@ extension HTTPRun {
         )
     }
 
-    /// Asks the server to cancel the asynchronous work, which it may ignore.
-    private func cancelRemoteWork(_ plan: HTTPPlan, _ location: String?) {
+    /// Asks the server to cancel its work once there is both a 202 and a request to stop.
+    ///
+    /// They may come in either order. The server is free to ignore the cancellation.
+    private func cancelRemoteWorkIfEnding() {
+        let (plan, location) = state.withLock {
+            ($0.isWaiting && $0.isEnding ? $0.plan : nil, $0.location)
+        }
+        guard let plan else { return }
         let call = location.flatMap { plan.cancelCall(for: $0, at: SystemClock.wall) }
         Task { [self] in
             var message = "the work cannot be cancelled: its server sent no usable Location header"
@@ -303,7 +309,9 @@ extension HTTPRun {
         guard !state.withLock({ exchange(&$0.isOver, with: true) }) else { return }
         receive(.outputClosed)
         // Once the request is sent, the work may outlive it; only a callback confirms its end.
-        if case .failed(let why) = ending, task.isAsynchronous, state.withLock(\.isEnding) {
+        if case .failed(let why) = ending, task.isAsynchronous,
+            state.withLock({ $0.isEnding && $0.hasSent })
+        {
             receive(.ended(.abandoned(why.text)))
         } else {
             receive(.ended(ending))

@@ -19,7 +19,7 @@ package protocol HTTPSending: Sendable {
 }
 
 extension HTTPSending {
-    /// By default, a task waits for ``stream(_:receive:)``.
+    /// By default, a Swift task waits for ``stream(_:receive:)``.
     package func start(
         _ call: HTTPCall,
         receive: @escaping Receiver,
@@ -46,7 +46,7 @@ extension HTTPSending {
 }
 
 extension HTTPClient: HTTPSending {
-    /// Needs a task only with a proxy, for which the host's addresses may be looked up first.
+    /// Only a call through a proxy uses a Swift task, since its host may be looked up first.
     package func start(
         _ call: HTTPCall,
         receive: @escaping Receiver,
