@@ -45,7 +45,7 @@ package final class HTTPClient: Sendable {
         _ = try await perform(call, receive: receive)
     }
 
-    /// Like ``stream(_:receive:)`` for a call without a proxy, but needs no task.
+    /// Like ``stream(_:receive:)`` for a call without a proxy, but needs no Swift task.
     ///
     /// `completion` is called once, on the client's thread, with the error if there is one.
     ///

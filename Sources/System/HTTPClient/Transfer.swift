@@ -24,7 +24,7 @@ final class Transfer {
     private var refusedAddress: String?
     /// The status with which the proxy has refused a tunnel or its credentials.
     private var proxyRefusal: Int?
-    /// Whether a connection was ever ready for the request; tracked only with a rule or a proxy.
+    /// Whether a connection was ever ready for the request.
     private var wasReady = false
 
     init(_ number: TransferLoop.Number, _ order: TransferOrder) {
@@ -48,7 +48,6 @@ final class Transfer {
             context
         )
         unsafe ccurl_set_receiver(handle, CURLOPT_WRITEFUNCTION, body, CURLOPT_WRITEDATA, context)
-        if case .direct = order.route, order.call.addresses == nil { return }
         let openSocket: curl_opensocket_callback = { context, _, address in
             guard let address = unsafe address else { return CURL_SOCKET_BAD }
             return unsafe Transfer.at(context)?.openSocket(to: address) ?? CURL_SOCKET_BAD
@@ -56,7 +55,7 @@ final class Transfer {
         let approveRequest: curl_prereq_callback = { context, address, _, _, _ in
             guard let address = unsafe address else { return CURL_PREREQFUNC_ABORT }
             let text = unsafe String(cString: address)
-            let isAllowed = unsafe Transfer.at(context)?.allows(text) ?? false
+            let isAllowed = unsafe Transfer.at(context)?.prepareToSend(to: text) ?? false
             return isAllowed ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
         }
         unsafe ccurl_set_guard(handle, openSocket, approveRequest, context)
@@ -86,11 +85,11 @@ final class Transfer {
         return unsafe socket(address.pointee.family, type, address.pointee.`protocol`)
     }
 
-    /// Checks a connection's address again, since a reused one may have been opened under another
-    /// rule.
-    private func allows(_ address: String) -> Bool {
+    /// Handles curl's choice of a connection, and returns whether the request may be sent on it.
+    private func prepareToSend(to address: String) -> Bool {
         wasReady = true
         easy.resendOnlyOnNewConnection()
+        // A reused connection may have been opened under another rule.
         guard mayConnect(to: NumericAddress.bytes(address)) else {
             refusedAddress = refusedAddress ?? address
             return false
