@@ -1,5 +1,6 @@
 // A node's line to its runner: nothing ordered is lost, nothing is run twice.
 
+import Documents
 import Foundation
 import LockLease
 import LogSink
@@ -65,6 +66,35 @@ final class RunnerLinkTests: Sendable {
         await link.start(RunOrder.shell("exit 3"))
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(3)])
+        await runner.end()
+    }
+
+    @Test(arguments: [(Int64(3), "report"), (runnerProtocolVersions.newest, "report-batch")])
+    func `a node receives reports in a form that its release can read`(
+        version: Int64,
+        expected: String
+    ) async throws {
+        let runner = try await RunnerFixture(folder: folder)
+        let socket = try Socket.connected(
+            to: RunnerFile.socketName,
+            in: RunnerFile.folder(in: folder)
+        )
+        let channel = LineChannel(socket, on: loop)
+        let types = Mutex<[String]>([])
+        loop.call {
+            channel.start { event in
+                guard case .line(let line) = event else { return }
+                types.withLock { $0.append(JSON.parseIfValid(line)?["word"]?.string ?? "") }
+            }
+            let requests: [RunnerRequest] = [
+                .hello(ProtocolVersions(1...version), address: "127.0.0.1:9"), .trust(.inAnHour),
+                .start(.shell("exit 3")),
+            ]
+            for request in requests { channel.send(request.line) }
+        }
+        try await requireEventually { types.withLock { $0.last?.hasPrefix("report") == true } }
+        #expect(types.withLock(\.self) == ["hello", "rule", "ready", expected])
+        loop.call { channel.close() }
         await runner.end()
     }
 

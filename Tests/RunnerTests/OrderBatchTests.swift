@@ -61,10 +61,11 @@ import Vocabulary
     }
 
     @Test func `loses no other job's orders to a definition that cannot be read`() throws {
-        let value = try #require(OrderBatch(leading: [.shell("true")] + orders)).value
+        let broken = RunOrder.shell("true")
+        let value = try #require(OrderBatch(leading: [broken] + orders)).value
         let definitions = modified(value.items("definitions")) { $0[0] = $0[0].with(["body": "?"]) }
         let batch = OrderBatch(value.with(["definitions": .array(definitions)]))
-        #expect(batch?.orders == orders && batch?.unreadableCount == 1)
+        #expect(batch?.orders == orders && batch?.unreadable == [broken.grant.run])
     }
 
     private func copy(of order: RunOrder, tenant: String, session: SessionID) -> RunOrder {
@@ -94,6 +95,15 @@ import Vocabulary
         #expect(try RunJournal(dataFolder: folder.path("")).entries.map(\.order) == calls)
         let text = String(decoding: try FileStore.read(folder.path("runs.journal")), as: UTF8.self)
         #expect(!text.contains("sesame") && !text.contains("c2VzYW1l"))
+        withExtendedLifetime(folder) {}
+    }
+
+    @Test func `leaves a call that carries executors' tokens to be journaled alone`() throws {
+        let folder = try TestFolder()
+        var calls = ["a", "b"].map { RunOrder.call("http://app.example/\($0)") }
+        calls[1].grant.inputs[ExecutorTask.executorsInput] = "sesame"
+        let journal = try RunJournal(dataFolder: folder.path(""))
+        #expect(try journal.recordCalls(leading: calls[...]) { _ in true } == 1)
         withExtendedLifetime(folder) {}
     }
 

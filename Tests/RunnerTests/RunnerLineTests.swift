@@ -107,6 +107,8 @@ import Vocabulary
             "varying":{"fence":[41,42],"run":["R","S"]}},"word":"report-batch"}
             """#
         try pin(news: .reportBatch(reports), line, needs: "table word")
+        let damaged = RunnerEvent(line: Array(line.replacing("42]", with: "null]").utf8))
+        #expect(damaged == .reportBatch([reports[0]], unreadable: [RunID("S")]))
     }
 
     @Test func `of a report is of a run that has ended`() throws {

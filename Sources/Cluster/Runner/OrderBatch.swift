@@ -18,8 +18,8 @@ package struct OrderBatch: Equatable, Sendable {
 
     /// At least one order.
     package private(set) var orders: [RunOrder] = []
-    /// How many of the encoded orders this release cannot execute; they are not in ``orders``.
-    private(set) var unreadableCount = 0
+    /// The runs whose encoded orders this release cannot execute; they are not in ``orders``.
+    private(set) var unreadable: [RunID] = []
 
     /// Takes the leading `candidates` that fit into a message; `nil` if not even the first does.
     package init?(leading candidates: ArraySlice<RunOrder>) {
@@ -81,11 +81,13 @@ package struct OrderBatch: Equatable, Sendable {
             let index = Int(row[.definition]?.integer ?? -1)
             guard definitions.indices.contains(index), let fields = definitions[index].fields,
                 var order = RunOrder(row, sharing: fields)
-            else { continue }
+            else {
+                unreadable.append(RunID(row.text(.run)))
+                continue
+            }
             order.secrets = definitions[index].secrets
             orders.append(order)
         }
-        unreadableCount = rows.count - orders.count
         guard !orders.isEmpty else { return nil }
     }
 }

@@ -9,7 +9,7 @@ struct RequestQueue {
         /// The request; `nil` if the line is not valid in this protocol version.
         let request: RunnerRequest?
         let byteCount: Int
-        /// The journal entry of an order that came alone, and may be large.
+        /// The journal entry of an order that was sent outside a batch, and so may be large.
         private(set) var intent: RunJournal.Intent?
 
         init(line: [UInt8]) {

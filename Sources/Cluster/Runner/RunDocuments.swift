@@ -159,9 +159,17 @@ extension RunReport {
     /// Encodes one or more reports of different runs.
     static func table(of reports: [Self]) -> Value { FieldRow.table(of: reports.map(\.row)) }
 
-    /// Decodes the reports in a ``table(of:)`` that this release can read.
-    static func all(in table: Value) -> [Self] {
-        FieldRow.rows(in: table).compactMap(Self.init(row:))
+    /// Decodes a ``table(of:)``, and names the runs whose reports this release cannot read.
+    static func all(in table: Value) -> (reports: [Self], unreadable: [RunID]) {
+        var (reports, unreadable) = ([Self](), [RunID]())
+        for row in FieldRow<Column>.rows(in: table) {
+            if let report = Self(row: row) {
+                reports.append(report)
+            } else {
+                unreadable.append(RunID(row.text(.run)))
+            }
+        }
+        return (reports, unreadable)
     }
 
     private init?(row members: FieldRow<Column>) {

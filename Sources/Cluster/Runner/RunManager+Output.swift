@@ -43,11 +43,12 @@ extension RunManager {
 
     /// Writes what is left of the log and closes it.
     func endLog(of run: RunID) {
+        // Other logs may have been waiting only for this run, even if it adds no short log.
+        defer { storeShortLogs() }
         guard let output = logs[run] else { return }
         output.finish(at: SystemClock.monotonic, SystemClock.wall)
         guard let whole = output.takeWhole(of: run) else { return write(run) }
         shortLogs.append(whole)
-        storeShortLogs()
     }
 
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.

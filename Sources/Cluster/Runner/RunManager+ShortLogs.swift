@@ -5,7 +5,7 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// The longest that a log waits for those of other runs, to share their commit.
+    /// How long a log waits for others to share its commit, once no commit is in progress.
     private static let commitDelay = Duration.milliseconds(3)
     /// The number of logs that is worth a commit without waiting for more.
     private static let commitSize = OrderBatch.countLimit
@@ -26,7 +26,7 @@ extension RunManager {
         return last.duration(to: now) < Self.flushDelay
     }
 
-    /// Starts a commit of the short logs once they are many, or no run is left that could add one.
+    /// Starts a commit of the short logs once they are many, or once no run is active.
     func storeShortLogs(isOverdue: Bool = false) {
         guard !isWritingShortLogs, let first = shortLogs.first?.run else { return }
         if isOverdue || shortLogs.count >= Self.commitSize || runs.isEmpty {

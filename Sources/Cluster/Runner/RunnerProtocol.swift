@@ -56,7 +56,9 @@ package enum RunnerEvent: Equatable, Sendable {
     /// A run's outcome, resent on every connection until ``RunnerRequest/recorded(_:)``.
     case report(RunReport)
     /// Like ``report(_:)``, for one or more runs that ended together; since version 6.
-    case reportBatch([RunReport])
+    ///
+    /// Decoding fills `unreadable` with the runs whose reports are invalid.
+    case reportBatch([RunReport], unreadable: [RunID] = [])
     /// The runner has sent all the state that it had at the handshake.
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
@@ -79,7 +81,8 @@ package enum RunnerEvent: Equatable, Sendable {
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
-/// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
+/// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports. No
+/// release had 4 or 5 as its newest version.
 package let runnerProtocolVersions = ProtocolVersions(1...6)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
@@ -225,7 +228,7 @@ extension RunnerEvent {
         case .rule(let path): (.rule, [.path: .string(path)])
         case .known(let order): (.known, [.order: order.value])
         case .report(let report): (.report, [.report: report.value])
-        case .reportBatch(let reports): (.reportBatch, [.table: RunReport.table(of: reports)])
+        case .reportBatch(let reports, _): (.reportBatch, [.table: RunReport.table(of: reports)])
         case .ready: (.ready, [:])
         case .callback(let number, let isKnown):
             (.callback, [.number: .integer(number), .known: .bool(isKnown)])
@@ -252,8 +255,8 @@ extension RunnerEvent {
         case .known: return line[.order].flatMap(RunOrder.init).map { .known($0) }
         case .report: return line[.report].flatMap(RunReport.init).map { .report($0) }
         case .reportBatch:
-            let reports = RunReport.all(in: line[.table] ?? .null)
-            return reports.isEmpty ? nil : .reportBatch(reports)
+            let (reports, unreadable) = RunReport.all(in: line[.table] ?? .null)
+            return reports.isEmpty ? nil : .reportBatch(reports, unreadable: unreadable)
         case .ready: return .ready
         case .callback:
             guard let number = line.number, let isKnown = line[.known]?.bool else { return nil }

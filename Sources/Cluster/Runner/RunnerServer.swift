@@ -203,9 +203,7 @@ package actor RunnerServer: EventLoopActor {
         case .trust(let trust): manager.assumeIsolated { $0.rely(on: trust) }
         case .start(let order): start([order], journaling: item.intent)
         case .startBatch(let batch):
-            if batch.unreadableCount > 0 {
-                log.error("runner.unreadable-orders", ["count": "\(batch.unreadableCount)"])
-            }
+            for run in batch.unreadable { log.error("runner.unreadable-order", ["run": run.text]) }
             start(batch.orders, journaling: nil)
         case .recordedBatch(let runs): manager.assumeIsolated { $0.recorded(runs) }
         case .kill(let order): manager.assumeIsolated { $0.kill(order) }

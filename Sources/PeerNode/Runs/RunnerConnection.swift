@@ -381,7 +381,7 @@ package actor RunnerConnection: EventLoopActor {
                 continue
             }
             channel.send(line.bytes)
-            // A write that fails ends the connection, which replaces the queue.
+            // Sending may have ended the connection, which replaces the queue.
             guard self.channel === channel else { return }
             queue.recordSent(line)
         }
@@ -501,7 +501,9 @@ package actor RunnerConnection: EventLoopActor {
             if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
         case .report(let report): notify(.reports([accept(report)]))
-        case .reportBatch(let reports): notify(.reports(reports.map(accept)))
+        case .reportBatch(let reports, let unreadable):
+            for run in unreadable { log.error("runner.unreadable-report", ["run": run.text]) }
+            notify(.reports(reports.map(accept)))
         case .slowCalls(let runs): notify(.slowCalls(runs))
         case .ready: becomeReady()
         case .worked(let number, let answer): completeReport(number, answer)
