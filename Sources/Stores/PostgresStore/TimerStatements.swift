@@ -154,8 +154,9 @@ extension StoreDelta {
         """
     /// SQL that changes locked rows by their locations, which saves searching the index again.
     ///
-    /// If it missed a row, a timer could start twice, so it then aborts by dividing by zero.
-    private static let update = """
+    /// If it missed a row, a timer could start twice, so it then aborts by dividing by zero. It
+    /// returns no row, because a number from a commit's last statement is taken for the clock.
+    static let updateTimers = """
         WITH updated AS (
             UPDATE timer SET state=changed.state, at=changed.at, body=changed.body
             FROM unnest($1::text[]::tid[], $2::int8[], $3::int8[], $4::bytea[])
@@ -206,7 +207,7 @@ extension StoreDelta {
             }
         }
         if !changed.isEmpty {
-            steps.append(Step(Self.update, [.texts(locations)] + Self.contents(of: changed)))
+            steps.append(Step(Self.updateTimers, [.texts(locations)] + Self.contents(of: changed)))
         }
         if !added.isEmpty {
             steps.append(Step(Self.insertTimers, Self.parameters(for: added, of: job)))

@@ -1,0 +1,65 @@
+import LockLease
+import Postgres
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PostgresStore
+
+/// The statement that changes locked timers by the locations of their rows.
+@Suite(.tags(.integration))
+struct PostgresTimerUpdateTests {
+    private let bench: PostgresBench
+    private let job: ObjectRecord
+
+    init() async throws {
+        bench = try PostgresBench()
+        job = try await bench.put()
+    }
+
+    @Test func `scans neither the table nor an index, even if planned on an empty table`() throws {
+        let connection = try bench.connection()
+        try connection.execute(
+            """
+            SET enable_seqscan=off; SET plan_cache_mode=force_generic_plan;
+            PREPARE update_timers AS \(StoreDelta.updateTimers)
+            """,
+            until: PostgresBench.soon
+        )
+        let explain = Step.once("EXPLAIN EXECUTE update_timers('{}', '{}', '{}', '{}')")
+        let plan = try connection.run([explain], until: PostgresBench.soon)[0].map {
+            $0.text(0) ?? ""
+        }
+        let scans = plan.filter { $0.contains("Scan") && $0.contains(" on timer") }
+        #expect(scans.count == 1 && scans.allSatisfy { $0.contains("Tid Scan") }, "\(plan)")
+    }
+
+    @Test func `changes nothing if one of its rows is missing`() async throws {
+        let setting = TimerSetting(.after(.seconds(60)), requestToken: 1)
+        let change = TimerChange(.set(setting), TimerKey("a"))
+        let action = TimerOrder.Action.change([change], revision: job.revision, capacity: .max)
+        _ = try await bench.store.timers(TimerOrder(action, of: job.uid), posting: [])
+        let connection = try bench.connection()
+        func location() throws -> String? {
+            try connection.run([.once("SELECT ctid::text FROM timer")], until: PostgresBench.soon)[
+                0
+            ].first?.text(
+                0
+            )
+        }
+        let before = try #require(try location())
+        let update = Step.once(
+            StoreDelta.updateTimers,
+            [
+                .texts([before, "(0,99)"]), .integers([1, 1]), .integers([0, 0]),
+                .blobs([[1], [1]]),
+            ]
+        )
+        let error = #expect(throws: PostgresError.self) {
+            try connection.run([update], until: PostgresBench.soon)
+        }
+        #expect(error?.code == .divisionByZero)
+        // An update would have moved the row.
+        #expect(try location() == before)
+    }
+}
