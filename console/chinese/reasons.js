@@ -1283,7 +1283,7 @@ export default {
   'hook-body-not-text': ['请求体不是 UTF-8 文本。', '请发送 JSON，或在 hook 中写 payload: false'],
   'hook-body-not-json': ['请求体不是 JSON，而此 Webhook 要从中读取值。', '请让发送方使用 application/json'],
   'hook-value-missing': '请求中没有此 Webhook 所需的 {part}。',
-  'log-of-silent-timer': '运行 {run} 没有日志。定时器的运行只在有输出或失败时才有日志，超出任务的 keep 设置后日志会被删除。',
+  'log-of-silent-timer': '运行 {run} 没有日志。定时器的运行只在有输出或失败时才有日志，日志也可能已按保留策略删除。',
   'by-timers': '由定时器启动',
   'by-webhook': '由 Webhook 启动',
   'due-by-timers': '由定时器启动；查询某一个：rota why {job} --timer KEY',

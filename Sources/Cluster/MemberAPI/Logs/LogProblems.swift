@@ -90,8 +90,8 @@ package final class LogProblems: Catalogue {
         "log-of-silent-timer",
         .notFound,
         """
-        Run {run} has no log. A timer's run gets one when it prints something or fails, and loses \
-        it once it is beyond the job's keep settings.
+        Run {run} has no log. A timer's run has one only if it printed something or failed, and \
+        retention may have deleted it since.
         """,
         hint: "rota run show {run}"
     )
