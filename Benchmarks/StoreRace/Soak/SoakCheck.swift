@@ -150,6 +150,9 @@ struct SoakCheck {
         for run in contents.runs {
             switch run.state {
             case .lost: report.explained += 1
+            case .succeeded where isDone(run, byOneOf: started):
+                report.explained += 1
+                if started.contains(run.id) { fault("run \(run.id) was not needed, yet started") }
             case .succeeded, .skipped, .returned, .failed, .timedOut, .killed:
                 if !started.contains(run.id) { fault("run \(run.id) ended and never started") }
             case .open: fault("run \(run.id) of \(run.node) is still open")
@@ -158,6 +161,18 @@ struct SoakCheck {
         for run in dropped where runs[run]?.state != .lost {
             fault("run \(run) was not started, and is \(runs[run]?.state.rawValue ?? "gone")")
         }
+    }
+
+    /// Whether the store closed the rerun `run` because a lost attempt reported its success late.
+    private func isDone(_ run: RunRecord, byOneOf started: Set<RunID>) -> Bool {
+        var attempt = run
+        while case .nodeLoss(let id) = attempt.cause, let lost = runs[id] {
+            if run.ending.reason == Reasons.endings.doneByLostRun(id) {
+                return started.contains(id) && lost.ending.lateState == .succeeded
+            }
+            attempt = lost
+        }
+        return false
     }
 
     /// No two claims of one job have a fence in common.
