@@ -142,10 +142,10 @@ import Vocabulary
         let (failed, open) = (runs[1], runs[2])
         var pending = PendingCopies()
         for log in logs {
-            pending.add(log.run, job: log.job, keep: keep)
-            if log.run != open {
-                pending.recordEnd(of: log.run, succeededWithOutput: log.run != failed)
-            }
+            var copy = PendingCopies.Copy(job: log.job, keep: keep)
+            copy.roundsSinceEnd = log.run == open ? nil : 0
+            copy.isSuccessfulTimer = ![failed, open].contains(log.run)
+            pending.add(copy, of: log.run)
         }
         let sent = Set(pending.beginRound(to: NodeName("n2")).keys)
         try await shelf.store(logs)
@@ -162,7 +162,9 @@ import Vocabulary
             let order = RunOrder.order(
                 .shell(ShellTask(command: "true")),
                 cause: .timer(TimerKey("a"))
-            )
+            ) {
+                $0.keep.runs = 100_000
+            }
             copier.track(order)
             copier.recordEnd(RunReport(order.grant, state, nil, .unexplained))
             return order.grant.run

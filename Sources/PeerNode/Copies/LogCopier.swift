@@ -72,12 +72,12 @@ final class LogCopier: Sendable {
         guard grant.cause.timer == nil else {
             return timerRunRetention.withLock { $0[grant.run] = order.spec.keep }
         }
-        add(grant.run, job: grant.key.job, keep: order.spec.keep)
+        add(.init(job: grant.key.job, keep: order.spec.keep), of: grant.run)
     }
 
-    private func add(_ run: RunID, job: UID, keep: Retention) {
+    private func add(_ copy: PendingCopies.Copy, of run: RunID) {
         let wasAsleep = pending.withLock { pending in
-            pending.add(run, job: job, keep: keep)
+            pending.add(copy, of: run)
             return !exchange(&pending.isAwake, with: true)
         }
         if wasAsleep { wakeUps.post(()) }
@@ -89,12 +89,13 @@ final class LogCopier: Sendable {
             return recordEnd(report.run)
         }
         guard !report.isSilent else { return }
-        add(report.run, job: report.key.job, keep: keep)
-        recordEnd(report.run, succeededWithOutput: report.state.isSuccessful)
+        var copy = PendingCopies.Copy(job: report.key.job, keep: keep, roundsSinceEnd: 0)
+        copy.isSuccessfulTimer = report.state.isSuccessful
+        add(copy, of: report.run)
     }
 
-    func recordEnd(_ run: RunID, succeededWithOutput: Bool = false) {
-        pending.withLock { $0.recordEnd(of: run, succeededWithOutput: succeededWithOutput) }
+    func recordEnd(_ run: RunID) {
+        pending.withLock { $0.copies[run]?.roundsSinceEnd = 0 }
     }
 
     /// Queues the logs that this node's previous process may not have finished copying.
@@ -102,7 +103,7 @@ final class LogCopier: Sendable {
         guard let file = logs as? SQLiteLogReader else { return }
         do throws(LogError) {
             for closed in try await file.lastClosed(Self.resumeLimits, at: SystemClock.wall) {
-                add(closed.run, job: closed.job, keep: closed.keep)
+                add(.init(job: closed.job, keep: closed.keep), of: closed.run)
                 recordEnd(closed.run)
             }
         } catch {

@@ -12,19 +12,19 @@ struct PendingCopies: Equatable, Sendable {
         var offset: Int64 = 0
         /// The number of copy rounds since the run ended; `nil` while it is running.
         var roundsSinceEnd: Int?
-        /// Whether the run is known to have succeeded, and to have a log that is not empty.
-        var succeededWithOutput = false
+        /// Whether this is the log of a timer's run that succeeded and printed something.
+        var isSuccessfulTimer = false
     }
 
     /// The maximum number of tracked runs; further ones are not copied.
     static let limit = 20_000
+    /// The lower limit for successful timers, so that a burst leaves room for all other runs.
+    static let successfulTimerLimit = 15_000
     /// The number of rounds after a run's end before its incomplete log is abandoned.
     static let roundLimit = 60
 
     var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
-    /// The number of runs that have been added since ``dropSurplus()`` was last called.
-    private var newCount = 0
     /// Whether the copy loop is active.
     var isAwake = false
 
@@ -34,18 +34,10 @@ struct PendingCopies: Equatable, Sendable {
         return isAwake
     }
 
-    mutating func add(_ run: RunID, job: UID, keep: Retention) {
-        newCount += 1
-        // The next round may be many seconds away if the neighbour is slow.
-        if newCount >= Self.limit / 2 { dropSurplus() }
-        guard copies.count < Self.limit, copies[run] == nil else { return }
-        copies[run] = Copy(job: job, keep: keep)
-    }
-
-    mutating func recordEnd(of run: RunID, succeededWithOutput: Bool) {
-        guard let index = copies.index(forKey: run) else { return }
-        copies.values[index].roundsSinceEnd = 0
-        copies.values[index].succeededWithOutput = succeededWithOutput
+    /// Tracks `run`, unless it is tracked already or there is no room for it.
+    mutating func add(_ copy: Copy, of run: RunID) {
+        let limit = copy.isSuccessfulTimer ? Self.successfulTimerLimit : Self.limit
+        if copies.count < limit, copies[run] == nil { copies[run] = copy }
     }
 
     /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
@@ -62,15 +54,13 @@ struct PendingCopies: Equatable, Sendable {
         return copies
     }
 
-    /// Forgets the logs of successful runs that have more successors than a neighbour keeps.
+    /// Forgets the logs of successful timers that have more successors than a neighbour keeps.
     ///
-    /// Retention is about to delete these logs, and they would take the room of other logs within
-    /// ``limit``.
+    /// Retention is about to delete these logs, so copying them would be wasted work.
     private mutating func dropSurplus() {
-        newCount = 0
         guard copies.count > LogCopies.spareRuns else { return }
         var byJob: [UID: [RunID]] = [:]
-        for (run, copy) in copies where copy.succeededWithOutput && copy.offset == 0 {
+        for (run, copy) in copies where copy.isSuccessfulTimer && copy.offset == 0 {
             byJob[copy.job, default: []].append(run)
         }
         for runs in byJob.values where runs.count > LogCopies.spareRuns {
