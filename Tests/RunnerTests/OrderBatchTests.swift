@@ -66,6 +66,8 @@ import Vocabulary
         let definitions = modified(value.items("definitions")) { $0[0] = $0[0].with(["body": "?"]) }
         let batch = OrderBatch(value.with(["definitions": .array(definitions)]))
         #expect(batch?.orders == orders && batch?.unreadable == [broken.grant.run])
+        let undefined = OrderBatch(value.with(["definitions": []]))
+        #expect(undefined?.unreadable == ([broken] + orders).map(\.grant.run))
     }
 
     private func copy(of order: RunOrder, tenant: String, session: SessionID) -> RunOrder {

@@ -94,7 +94,7 @@ import Vocabulary
             "run":["R","S"]}},"word":"start-batch"}
             """#
         let batch = try #require(OrderBatch(leading: [order, other]))
-        try pin(.startBatch(batch), line, needs: "definitions runs word")
+        try pin(.startBatch(batch), line, needs: "runs word")
         #expect(RunnerRequest(line: Array(line.replacing(",null]", with: "]").utf8)) == nil)
     }
 
@@ -109,6 +109,8 @@ import Vocabulary
         try pin(news: .reportBatch(reports), line, needs: "table word")
         let damaged = RunnerEvent(line: Array(line.replacing("42]", with: "null]").utf8))
         #expect(damaged == .reportBatch([reports[0]], unreadable: [RunID("S")]))
+        let unreadable = RunnerEvent(line: Array(line.replacing("failed", with: "?").utf8))
+        #expect(unreadable == .reportBatch([], unreadable: reports.map(\.run)))
     }
 
     @Test func `of a report is of a run that has ended`() throws {

@@ -86,9 +86,10 @@ extension FieldRow {
         return (common, varying)
     }
 
-    /// Decodes a ``table(of:)``; one whose columns differ in length has no rows.
+    /// Decodes a ``table(of:)``; any other value, or columns of different lengths, give no rows.
     static func rows(in table: Value) -> [Self] {
         let members = KeyedMapping<TableKey>(table)
+        guard members[.common]?.object != nil else { return [] }
         let columns = Self(members[.varying] ?? .null).cells.enumerated().compactMap {
             index,
             cell in

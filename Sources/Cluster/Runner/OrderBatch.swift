@@ -16,7 +16,7 @@ package struct OrderBatch: Equatable, Sendable {
     /// The most orders or reports in one message.
     package static let countLimit = 64
 
-    /// At least one order.
+    /// The orders; a decoded batch has none if all of them are ``unreadable``.
     package private(set) var orders: [RunOrder] = []
     /// The runs whose encoded orders this release cannot execute; they are not in ``orders``.
     private(set) var unreadable: [RunID] = []
@@ -69,13 +69,14 @@ package struct OrderBatch: Equatable, Sendable {
         return members.value
     }
 
-    /// Decodes the orders that this release can execute; `nil` if there are none.
+    /// Decodes the orders that this release can execute; `nil` if `value` has no table of runs.
     init?(_ value: Value) {
         let members = KeyedMapping<Key>(value)
         let definitions = members.items(.definitions).map {
             (fields: RunOrder.SharedFields($0), secrets: DecryptedSecrets(in: $0))
         }
         let rows = FieldRow<RunOrder.Column>.rows(in: members[.runs] ?? .null)
+        guard !rows.isEmpty else { return nil }
         orders.reserveCapacity(rows.count)
         for row in rows {
             let index = Int(row[.definition]?.integer ?? -1)
@@ -88,7 +89,6 @@ package struct OrderBatch: Equatable, Sendable {
             order.secrets = definitions[index].secrets
             orders.append(order)
         }
-        guard !orders.isEmpty else { return nil }
     }
 }
 

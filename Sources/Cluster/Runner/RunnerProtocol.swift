@@ -256,7 +256,8 @@ extension RunnerEvent {
         case .report: return line[.report].flatMap(RunReport.init).map { .report($0) }
         case .reportBatch:
             let (reports, unreadable) = RunReport.all(in: line[.table] ?? .null)
-            return reports.isEmpty ? nil : .reportBatch(reports, unreadable: unreadable)
+            if reports.isEmpty, unreadable.isEmpty { return nil }
+            return .reportBatch(reports, unreadable: unreadable)
         case .ready: return .ready
         case .callback:
             guard let number = line.number, let isKnown = line[.known]?.bool else { return nil }

@@ -502,7 +502,7 @@ package actor RunnerConnection: EventLoopActor {
         case .known(let order): known[order.grant.run] = order
         case .report(let report): notify(.reports([accept(report)]))
         case .reportBatch(let reports, let unreadable):
-            for run in unreadable { log.error("runner.unreadable-report", ["run": run.text]) }
+            for run in unreadable { log.error("runner.unreadable-end", ["run": run.text]) }
             notify(.reports(reports.map(accept)))
         case .slowCalls(let runs): notify(.slowCalls(runs))
         case .ready: becomeReady()
