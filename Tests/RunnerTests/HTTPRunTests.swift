@@ -1,6 +1,7 @@
 // HTTP tasks by themselves: where redirects lead, what credentials become, work that goes on.
 
 import RunnerFixtures
+import Foundation
 import HTTPClient
 import HTTPService
 import LockLease
@@ -69,6 +70,22 @@ import Vocabulary
             let error = await #expect(throws: HTTPClientError.self) { try await client.send(call) }
             #expect(error?.kind.isBeforeSending == isUnsent)
         }
+    }
+
+    @Test func `a dropped request without an address rule is sent only once more`() async throws {
+        let server = try SilentServer()
+        let dropped = Mutex(0)
+        Thread.detachNewThread {
+            server.answerTogetherThenHangUp(4) { dropped.withLock { $0 += 1 } }
+        }
+        let client = HTTPClient()
+        let call = HTTPCall(method: "DELETE", url: "http://127.0.0.1:\(server.port)/")
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 0..<4 { group.addTask { _ = try await client.send(call) } }
+        }
+        await #expect(throws: HTTPClientError.self) { try await client.send(call) }
+        #expect(dropped.withLock(\.self) == 2)
+        server.stop()
     }
 
     @Test func `no other address gets a request that one has redirected`() async throws {

@@ -38,6 +38,29 @@ final class SilentServer: Sendable {
         }
     }
 
+    /// Answers `count` requests once all have connected, and hangs up on every later request.
+    ///
+    /// It blocks until it has accepted one more connection.
+    func answerTogetherThenHangUp(_ count: Int, onHangUp: @escaping @Sendable () -> Void) {
+        @Sendable func hasRequest(_ connection: Int32) -> Bool {
+            var request = [UInt8](repeating: 0, count: 4_096)
+            return unsafe read(connection, &request, request.count) > 0
+        }
+        func hangUpAtNextRequest(_ connection: Int32) {
+            Thread.detachNewThread {
+                if hasRequest(connection) { onHangUp() }
+                close(connection)
+            }
+        }
+        let answer = "HTTP/1.1 204 No Content\r\n\r\n"
+        let connections = (0..<count).map { _ in accept(descriptor, nil, nil) }
+        for connection in connections where hasRequest(connection) {
+            _ = unsafe write(connection, answer, answer.utf8.count)
+            hangUpAtNextRequest(connection)
+        }
+        hangUpAtNextRequest(accept(descriptor, nil, nil))
+    }
+
     /// Resets whoever is still connected or waiting.
     func stop() { close(descriptor) }
 }
