@@ -51,8 +51,8 @@ struct TimerDispatch: Sendable {
     var summaryCount = 0
     /// The store's clock in the first summary that this process received.
     var firstSummaryTime: Instant?
-    /// Whether an audit has covered everything that this node's previous process may have claimed.
-    var hasAuditedPreviousProcess = false
+    /// Whether audits have been requested for all that this node's previous process has claimed.
+    var hasRequestedInitialAudits = false
     /// The time of the pending wake-up, if one has been requested.
     var alarm: MonotonicInstant?
     /// The job of each open run.
@@ -212,13 +212,13 @@ extension DispatchMachine {
         let isUnsure = hasUnconfirmedClaims(at: now)
         let through = isUnsure ? summary.clock : summary.clock - TimerQueues.summaryInterval
         let auditsAll =
-            isUnsure || !timers.hasAuditedPreviousProcess
+            isUnsure || !timers.hasRequestedInitialAudits
             || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
-        // The previous process's last claim may have been committed a little after this one began.
+        // A claim of the previous process may be committed a little after this process started.
         let firstTime = timers.firstSummaryTime ?? summary.clock
         timers.firstSummaryTime = firstTime
         if through >= firstTime + TimerQueues.summaryInterval {
-            timers.hasAuditedPreviousProcess = true
+            timers.hasRequestedInitialAudits = true
         }
         let own = Set(timers.runs.values)
         var actions: [Action] = []

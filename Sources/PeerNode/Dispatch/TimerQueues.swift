@@ -30,7 +30,7 @@ struct TimerQueues: Sendable {
         /// in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
-        /// Where runs have ended while the claim was in flight, which its response may not reflect.
+        /// The pools and quotas in which runs have ended since the claim was sent.
         var freedMeanwhile: Set<CapacityScope> = []
         /// The workers whose slots the claim reserves; `nil` if it reserves the node's.
         var worker: WorkerRequirement?
@@ -139,10 +139,11 @@ struct TimerQueues: Sendable {
 
     /// Returns the jobs whose timers should be claimed now, the least recently served first.
     func due(at clock: Instant) -> [UID] {
-        queues.filter { $1.wake.map { $0 <= clock } == true }
-            .sorted { ($0.value.lastServedTurn, $0.key) < ($1.value.lastServedTurn, $1.key) }.map(
-                \.key
-            )
+        // A queue is large, so only what decides the order is copied and sorted.
+        queues.compactMap { job, queue in
+            queue.wake.map { $0 <= clock } == true ? (queue.lastServedTurn, job) : nil
+        }
+        .sorted(by: <).map(\.1)
     }
 
     /// Returns the earliest time after `clock` at which a job becomes due.
