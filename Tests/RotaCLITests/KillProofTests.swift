@@ -45,6 +45,12 @@ import Vocabulary
         #expect(!fake.output.contains("has ended"))
     }
 
+    @Test func `names no exit status for a run that has none`() async {
+        let fake = master(run("running"), run("running"), run("running"), run("lost"))
+        #expect(await fake.rota("kill", id, "--wait", "--yes") == .done)
+        #expect(fake.output.hasSuffix("has ended: lost\n"))
+    }
+
     @Test func `succeeds for a lost run only if a master says that it is confirmed`() async {
         #expect(await master(run("lost")).rota("kill", id, "--wait") == .done)
         let old = master(run("lost", unconfirmed: nil))

@@ -105,3 +105,11 @@ def test_a_master_reads_postgres_without_a_node(query: str) -> None:
         psql(admin, "UPDATE rota.log SET closed_at = NULL")
         eventually(lambda: "n1 did not finish this log" in cluster.rota("run", "logs", "short"))
         assert cluster.rota("run", "logs", "short", "-f").startswith("1\n")
+
+
+def test_a_log_on_a_dead_node_blames_no_log_store() -> None:
+    with Cluster() as cluster:
+        run_jobs(cluster)
+        cluster.testnet("kill", "n1")
+        cluster.rota("run", "logs", "short", codes=range(1, 10))
+        assert "is on n1, which does not respond" in cluster.notes and "log store" not in cluster.notes

@@ -52,8 +52,9 @@ struct KillCommands: CommandHandler {
             session.printDocument(ended.value, as: [ended.title])
             throw unconfirmed.failure()
         }
+        let exit = ended.exit == nil ? "" : ", \(ended.exitText)"
         session.report(
-            "run \(id) has ended: \(ended.state.text), \(ended.exitText)",
+            "run \(id) has ended: \(ended.state.text)\(exit)",
             object: ended.value,
             as: "run/\(id)"
         )

@@ -233,7 +233,10 @@ struct LogLocator {
             Problems.logs.logOfUnfinishedTimer(run.id, run.node)
         case .noSuchLog:
             Problems.logs.logRemoved(run.id, run.node)
-        case .full, .unavailable, .tooManyConnections, .closed, .gap, .misconfigured:
+        // The error's own text would blame a log store, although it is the node that is away.
+        case .unavailable(let why):
+            Problems.logs.logNodeSilent(run.id, run.node, why)
+        case .full, .tooManyConnections, .closed, .gap, .misconfigured:
             Problems.logs.logNodeSilent(run.id, run.node, "\(error)")
         }
     }
