@@ -61,7 +61,7 @@ package struct LogBackup: Sendable {
             rest = min(page.next, rest.upperBound)..<rest.upperBound
             return saved
         } catch {
-            throw LogLocator.problem(error, of: run)
+            throw LogLocator.problem(error, of: run, in: remote)
         }
     }
 

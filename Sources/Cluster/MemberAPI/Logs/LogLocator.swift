@@ -101,7 +101,7 @@ struct LogLocator {
             do throws(LogError) {
                 return (own, try await own.head(of: run.id, timeout: Self.timeout))
             } catch {
-                throw Self.problem(error, of: run)
+                throw Self.problem(error, of: run, in: own)
             }
         } catch {
             if !isAbsent { found = await copy(of: run) }
@@ -224,7 +224,7 @@ struct LogLocator {
         }
     }
 
-    static func problem(_ error: LogError, of run: RunRecord) -> Problem {
+    static func problem(_ error: LogError, of run: RunRecord, in log: RemoteLog) -> Problem {
         switch error {
         case .noSuchLog
         where run.cause.timer != nil && (run.state.isSuccessful || run.state.isOpen):
@@ -233,6 +233,8 @@ struct LogLocator {
             Problems.logs.logOfUnfinishedTimer(run.id, run.node)
         case .noSuchLog:
             Problems.logs.logRemoved(run.id, run.node)
+        case _ where log.shared != nil:
+            Problems.logs.logStoreUnreadable(run.id, "\(error)")
         // The error's own text would blame a log store, although it is the node that is away.
         case .unavailable(let why):
             Problems.logs.logNodeSilent(run.id, run.node, why)

@@ -96,7 +96,7 @@ package struct LogRoutes: Sendable {
         do throws(LogError) {
             return try await remote.search(run.id, options)
         } catch {
-            throw LogLocator.problem(error, of: run)
+            throw LogLocator.problem(error, of: run, in: remote)
         }
     }
 }
