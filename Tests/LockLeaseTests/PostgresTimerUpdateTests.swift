@@ -41,11 +41,8 @@ struct PostgresTimerUpdateTests {
         _ = try await bench.store.timers(TimerOrder(action, of: job.uid), posting: [])
         let connection = try bench.connection()
         func location() throws -> String? {
-            try connection.run([.once("SELECT ctid::text FROM timer")], until: PostgresBench.soon)[
-                0
-            ].first?.text(
-                0
-            )
+            let select = Step.once("SELECT ctid::text FROM timer")
+            return try connection.run([select], until: PostgresBench.soon)[0].first?.text(0)
         }
         let before = try #require(try location())
         let update = Step.once(

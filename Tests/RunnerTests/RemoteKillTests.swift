@@ -65,7 +65,7 @@ import Vocabulary
         ) -> Cancellation {
             server.asked.withLock { $0.append(call.url) }
             return {
-                receive(.head(status: 202, headers: [("location", "/work/7")]))
+                receive(.head(status: 202, headers: [("location", "/exports/7")]))
                 completion(nil)
             }
         }
@@ -86,7 +86,7 @@ import Vocabulary
         try await requireEventually { client.server.wasAsked("/start") }
         await fixture.manager.kill(order.kill(grace: .seconds(5)))
         #expect(try await fixture.report(of: order).state == .killed)
-        #expect(client.server.wasAsked("/work/7"))
+        #expect(client.server.wasAsked("/exports/7"))
     }
 
     @Test func `needs no confirmation if the request was never sent`() async throws {
