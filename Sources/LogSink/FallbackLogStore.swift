@@ -69,8 +69,8 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
         try await sink(of: run).record(facts, of: run)
     }
 
-    func close(_ run: RunID) async throws(LogError) {
-        try await sink(of: run).close(run)
+    func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
+        try await sink(of: run).close(run, hasFailed: hasFailed)
     }
 
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {

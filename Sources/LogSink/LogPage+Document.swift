@@ -23,6 +23,7 @@ extension LogPage {
             "end": .integer(end + surplus), "complete": .bool(isComplete),
         ]
         if surplus > 0 { members["unended"] = true }
+        if hasFailed { members["failed"] = true }
         if !missing.isEmpty {
             members["missing"] = [.integer(missing.lowerBound), .integer(missing.upperBound)]
         }
@@ -51,6 +52,7 @@ extension LogPage {
             isComplete: isComplete,
             missing: bounds[0]..<bounds[1]
         )
+        hasFailed = value["failed"]?.bool == true
         guard isValid else { return nil }
     }
 

@@ -38,6 +38,8 @@ package struct LogPage: Equatable, Sendable {
     package let isComplete: Bool
     /// Bytes in the middle that the log's size limit dropped: `[from, until)`; empty if none.
     package let missing: Range<Int64>
+    /// Whether the log was closed as that of a failed run; set only by the embedded store.
+    package var hasFailed = false
 
     /// The page's lines, each with its start offset.
     ///

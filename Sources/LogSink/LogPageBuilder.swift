@@ -16,12 +16,14 @@ package struct LogPageBuilder {
         limit: Int,
         end: Int64,
         missing: Range<Int64>,
-        isComplete: Bool
+        isComplete: Bool,
+        hasFailed: Bool
     ) {
         let wanted = min(max(0, offset), end)
         start = missing.contains(wanted) ? missing.upperBound : wanted
         self.limit = max(0, limit)
         page = .init(segments: [], next: start, end: end, isComplete: isComplete, missing: missing)
+        page.hasFailed = hasFailed
     }
 
     /// Adds the requested lines of `chunk`; returns whether there is room for more.

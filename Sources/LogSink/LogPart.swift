@@ -11,6 +11,8 @@ package struct LogPart: Sendable {
     package let next: Int64
     /// Whether this part completes the copy.
     package var isLast: Bool
+    /// Whether the run has failed, which the last part records in the copy.
+    var hasFailed = false
 }
 
 extension LogPart {
@@ -19,5 +21,6 @@ extension LogPart {
         guard let pieces = page.pieces else { return nil }
         let isLast = page.isComplete && page.next == page.end
         self.init(offset: offset, pieces: pieces, next: page.next, isLast: isLast)
+        hasFailed = page.hasFailed
     }
 }

@@ -14,12 +14,20 @@ struct LogRow: Equatable, Sendable {
     let tailStart: Int64
     let isHeadFull: Bool
     let isClosed: Bool
+    var hasFailed = false
 
     var missing: Range<Int64> { headEnd..<max(headEnd, tailStart) }
 
     /// Returns an empty builder for a page of up to `limit` bytes; the caller adds the chunks.
     func page(from offset: Int64, limit: Int) -> LogPageBuilder {
-        .init(from: offset, limit: limit, end: end, missing: missing, isComplete: isClosed)
+        LogPageBuilder(
+            from: offset,
+            limit: limit,
+            end: end,
+            missing: missing,
+            isComplete: isClosed,
+            hasFailed: hasFailed
+        )
     }
 
     /// Returns how many chunks to fetch at once for a page, which is usually much shorter than a

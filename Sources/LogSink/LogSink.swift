@@ -54,8 +54,10 @@ package protocol LogSink: LogReader {
     func record(_ facts: RunFacts, of run: RunID) async throws(LogError)
     /// Marks the log complete and notifies following readers; closing it again changes nothing.
     ///
+    /// `hasFailed` says that the run did not succeed, for whatever reason.
+    ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
-    func close(_ run: RunID) async throws(LogError)
+    func close(_ run: RunID, hasFailed: Bool) async throws(LogError)
     /// Opens, writes and closes each of `logs`, in one commit for all that are new.
     ///
     /// A partly stored log is completed, and a complete one is left unchanged.
@@ -64,9 +66,12 @@ package protocol LogSink: LogReader {
     func add(_ logs: [WholeLog]) async throws(LogError)
     /// Removes closed logs by age, per job by count, and by the sink's size.
     ///
-    /// Each job is limited by the retention of its newest run, and all jobs by `policy`. Open logs
-    /// are never removed. The work is done in small steps, so that other calls can proceed. Of the
-    /// sinks that share a server, only one removes logs; call this on each once a minute.
+    /// Each job is limited by the retention of its newest run, and all jobs by `policy`. The logs
+    /// of failed runs are counted separately, so that no number of successes displaces them. Open
+    /// logs are never removed.
+    ///
+    /// The work is done in small steps, so that other calls can proceed. Of the sinks that share a
+    /// server, only one removes logs; call this on each once a minute.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
 }
 
@@ -181,7 +186,7 @@ package struct LogLine: Equatable, Sendable {
 package struct LogRetention: Equatable, Sendable {
     /// The maximum time since a log was closed, even if its job would keep it longer.
     package var age: Duration
-    /// The maximum number of logs per job, including open ones; the newest are kept.
+    /// How many logs a job keeps of failed runs, and how many of the rest, including open ones.
     package var runsPerJob: Int
     /// The limit on all text in the sink; above it, the largest tenant loses its oldest logs.
     package var totalBytes: Int64

@@ -10,7 +10,7 @@ package struct SavedLog: Sendable {
     package let job: UID
     /// The node that ran the run; its name determines where members look for the log.
     package let node: NodeName
-    package let part: LogPart
+    package private(set) var part: LogPart
     /// The run's progress and results; only the first part has them.
     package var facts = RunFacts()
 
@@ -19,6 +19,8 @@ package struct SavedLog: Sendable {
         job = run.key.job
         node = run.node
         self.part = part
+        // The record also knows the outcome of runs whose logs an earlier release has written.
+        self.part.hasFailed = !run.state.isOpen && !run.state.isSuccessful
     }
 
     package init(of log: HeldLog, from origin: NodeName, _ part: LogPart) {
@@ -35,7 +37,7 @@ package struct SavedLog: Sendable {
         return [
             "run": .string(run.text), "job": .string(job.text), "node": .string(node.text),
             "from": .integer(part.offset), "next": .integer(part.next), "last": .bool(part.isLast),
-            "stretches": .array(segments), "facts": facts.value,
+            "stretches": .array(segments), "facts": facts.value, "failed": .bool(part.hasFailed),
         ]
     }
 
@@ -59,6 +61,7 @@ package struct SavedLog: Sendable {
         self.job = UID(job)
         self.node = NodeName(node)
         part = LogPart(offset: offset, pieces: pieces, next: next, isLast: isLast)
+        part.hasFailed = value["failed"]?.bool == true
         self.facts = facts
     }
 

@@ -12,6 +12,8 @@ package struct WholeLog: Equatable, Sendable {
     package var keep: Retention
     package let lines: LogBatch
     package var facts = RunFacts()
+    /// Whether the run did not succeed.
+    package var hasFailed = false
 
     package init(_ lines: LogBatch, of run: RunID, job: UID, keep: Retention) {
         self.run = run
@@ -25,6 +27,7 @@ package struct WholeLog: Equatable, Sendable {
         guard page.isComplete, let lines = page.pieces?.first?.batch, lines.size == page.end
         else { return nil }
         self.init(lines, of: run, job: job, keep: keep)
+        hasFailed = page.hasFailed
     }
 
     /// The log's layout after its size limit is applied.
@@ -80,6 +83,6 @@ extension LogSink {
             return
         }
         if !log.facts.isEmpty { try await record(log.facts, of: log.run) }
-        try await close(log.run)
+        try await close(log.run, hasFailed: log.hasFailed)
     }
 }

@@ -68,7 +68,7 @@ extension NodeContext {
 
     func pruneLogs() async {
         var lastClosing = SystemClock.monotonic
-        await monitor.loop("log-retention", every: settings.retention.interval, isSlow: true) {
+        await monitor.loop("log-retention", every: timings.retention, isSlow: true) {
             let policy = settings.retention.policy(at: SystemClock.wall)
             await runner.prune(policy)
             _ = try await copies?.prune(at: policy.now, totalBytes: settings.retention.copyBytes) {
@@ -95,7 +95,7 @@ extension NodeContext {
 
     /// Prunes the store if this is the one node chosen to do so.
     func pruneStore() async {
-        await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
+        await monitor.loop("prune", every: timings.retention, isSlow: true) {
             let withSession = members.aliveNodes.filter { !$0.flags[.sessionLost] }
             // No node has a session in a store that is full.
             let candidates = withSession.isEmpty ? members.aliveNodes : withSession

@@ -49,8 +49,6 @@ package struct NodeSettings: Sendable {
 package struct NodeRetention: Sendable {
     /// The size limit in bytes for all logs together; default 4 GiB.
     package var totalBytes: Int64 = 4 << 30
-    /// How often retention is applied, here and in the store; default 60 s.
-    package var interval = Duration.seconds(60)
 
     /// The size limit in bytes for copies of other nodes' logs.
     var copyBytes: Int64 { totalBytes / 4 }

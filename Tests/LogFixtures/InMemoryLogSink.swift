@@ -12,6 +12,7 @@ package actor InMemoryLogSink: LogSink {
         var layout: LogLayout
         var chunks: [LogChunk] = []
         var closedAt: Instant?
+        var hasFailed = false
         var facts = RunFacts()
     }
 
@@ -73,10 +74,11 @@ package actor InMemoryLogSink: LogSink {
         return log.facts
     }
 
-    package func close(_ run: RunID) async throws(LogError) {
+    package func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
         guard let log = logs[run] else { throw .noSuchLog(run) }
         guard log.closedAt == nil else { return }
         logs[run]?.closedAt = clock()
+        logs[run]?.hasFailed = hasFailed
         waiters.ended(run)
     }
 
@@ -91,7 +93,8 @@ package actor InMemoryLogSink: LogSink {
             limit: limit,
             end: log.layout.end,
             missing: log.layout.missing,
-            isComplete: log.closedAt != nil
+            isComplete: log.closedAt != nil,
+            hasFailed: log.hasFailed
         )
         for chunk in log.chunks where chunk.end > page.start {
             guard page.add(chunk) else { break }
@@ -139,9 +142,11 @@ package actor InMemoryLogSink: LogSink {
         guard let newest = runs.first, let keep = logs[newest]?.keep else { return }
         let oldest = policy.now - min(policy.age, keep.age)
         let limit = max(0, min(policy.runsPerJob, keep.runs))
-        for (position, run) in runs.enumerated() {
-            guard let closedAt = logs[run]?.closedAt else { continue }
-            if position >= limit || closedAt < oldest { remove(run) }
+        for series in Dictionary(grouping: runs, by: { logs[$0]?.hasFailed }).values {
+            for (position, run) in series.enumerated() {
+                guard let closedAt = logs[run]?.closedAt else { continue }
+                if position >= limit || closedAt < oldest { remove(run) }
+            }
         }
     }
 

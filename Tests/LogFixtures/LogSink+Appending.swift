@@ -1,4 +1,4 @@
-// Appending to a log without tracking its end.
+// Writing a log without tracking its end or its run's outcome.
 
 package import LogSink
 package import Vocabulary
@@ -12,5 +12,10 @@ extension LogSink {
     /// Appends `lines` where the log ends.
     package func append(_ lines: [LogLine], to run: RunID) async throws(LogError) -> Int64 {
         try await append(LogBatch(lines), to: run, at: nil)
+    }
+
+    /// Closes the log of a run that has succeeded.
+    package func close(_ run: RunID) async throws(LogError) {
+        try await close(run, hasFailed: false)
     }
 }

@@ -18,7 +18,8 @@ struct PostgresLogUpkeepTests {
         _ = try await PostgresLogReader(url: url).lengths(of: [RunID("none")])
         try execute(
             """
-            DROP TABLE log_entry, log_job, log_share, log_upkeep;
+            DROP TABLE log_entry, log_job, log_share, log_upkeep, log_failure;
+            DROP FUNCTION mark_removed_logs CASCADE;
             INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at, closed_at, kept)
             SELECT 1000 + n, n % 12, 99, 60, 1e9, n, n, 10 FROM generate_series(1, 720) AS n;
             INSERT INTO log_tenant SELECT DISTINCT job, job FROM log; COMMIT
@@ -64,6 +65,22 @@ struct PostgresLogUpkeepTests {
         // The audit is far from those logs.
         try execute("\(sql); UPDATE log_upkeep SET audited = 719; COMMIT")
         #expect(try await sink.prune(limit(6_960)).count == 0)
+    }
+
+    @Test func `an upgrade does not wait for a backup, and a failure goes with its log`()
+        async throws
+    {
+        let backup = try execute("LOCK TABLE log, chunk IN ACCESS SHARE MODE")
+        var log = WholeLog(LogBatch(), of: RunID("new"), job: UID("job"), keep: Retention())
+        log.hasFailed = true
+        try await sink.add([log])
+        func failures() throws -> Int {
+            let end = ContinuousClock.now.advanced(by: .deadline)
+            return try backup.run([.once("TABLE log_failure")], until: end)[0].count
+        }
+        #expect(try failures() == 1)
+        try execute("DELETE FROM log WHERE run = 'new'; COMMIT")
+        #expect(try failures() == 0)
     }
 
     @Test func `one sink removes logs, until it misses a round`() async throws {

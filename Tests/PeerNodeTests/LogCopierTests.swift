@@ -129,17 +129,20 @@ import Vocabulary
     }
 
     @Test
-    func `a burst copies the logs that the neighbour keeps, and those of failed and open runs`()
+    func `a burst copies the logs that their job keeps, and those of failed and open runs`()
         async throws
     {
         let folder = try TestFolder()
-        let shelf = try LogCopies(dataFolder: folder.path(""))
+        let own = try SQLiteLogSink(path: folder.path("logs.db"))
         let keep = modified(Retention()) { $0.runs = 5 }
-        let runs = (10_000..<11_100).map { RunID("R\($0)") }
-        let logs = runs.map {
-            WholeLog(LogBatch(), of: $0, job: UID($0 == runs[0] ? "quiet" : "busy"), keep: keep)
-        }
+        let runs = (10_000..<10_100).map { RunID("R\($0)") }
         let (failed, open) = (runs[1], runs[2])
+        let logs = runs.map { run in
+            let job = UID(run == runs[0] ? "quiet" : "busy")
+            return modified(WholeLog(LogBatch(), of: run, job: job, keep: keep)) {
+                $0.hasFailed = run == failed
+            }
+        }
         var pending = PendingCopies()
         for log in logs {
             var copy = PendingCopies.Copy(job: log.job, keep: keep)
@@ -148,10 +151,10 @@ import Vocabulary
             pending.add(copy, of: log.run)
         }
         let sent = Set(pending.beginRound(to: NodeName("n2")).keys)
-        try await shelf.store(logs)
-        #expect(try await shelf.prune(at: SystemClock.wall) == 94)
-        let kept = try await shelf.sink.storedLengths(of: runs).keys
-        #expect(sent == Set(kept).union([failed, open]))
+        try await own.add(logs)
+        #expect(try await own.prune(NodeRetention().policy(at: SystemClock.wall)).count == 93)
+        let kept = try await own.storedLengths(of: runs).keys
+        #expect(sent == Set(kept).union([open]))
         withExtendedLifetime(folder) {}
     }
 
@@ -189,19 +192,19 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a job has spare copies, which are not copied again`() async throws {
+    @Test func `copies beyond the limit of their origin are not copied again`() async throws {
         let folder = try TestFolder()
         let shelf = try LogCopies(dataFolder: folder.path(""))
         var keep = Retention()
         keep.runs = 1
-        let runs = (0..<LogCopies.spareRuns + 3).map { RunID("R\(10_000 + $0)") }
+        let runs = (0..<LogCopies.margin + 3).map { RunID("R\(10_000 + $0)") }
         try await shelf.store(runs.map { WholeLog(LogBatch(), of: $0, job: UID("a"), keep: keep) })
         #expect(try await shelf.prune(at: SystemClock.wall) == 2)
         #expect(try await shelf.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
         try await shelf.sink.setOrigin(NodeName("n1"), of: runs)
         try await shelf.sink.setOrigin(nil, of: runs, replacing: false)
         #expect(try await shelf.sink.origins() == [NodeName("n1")])
-        let held = try await shelf.sink.heldLogs(of: NodeName("n1"), spareRuns: LogCopies.spareRuns)
+        let held = try await shelf.sink.heldLogs(of: NodeName("n1"), margin: LogCopies.margin)
         #expect(held.map(\.run) == Array(runs.suffix(1)) && held.first?.keep == keep)
         withExtendedLifetime(folder) {}
     }

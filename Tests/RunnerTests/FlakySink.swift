@@ -75,9 +75,9 @@ final class FlakySink: LogSink {
         try await logs.record(facts, of: run)
     }
 
-    func close(_ run: RunID) async throws(LogError) {
+    func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
         try refuse(.away, .unclosing, .mute)
-        try await logs.close(run)
+        try await logs.close(run, hasFailed: hasFailed)
     }
 
     func read(

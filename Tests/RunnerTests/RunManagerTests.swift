@@ -330,7 +330,7 @@ private struct BrokenSink: LogSink {
     }
 
     func record(_ facts: RunFacts, of run: RunID) async throws(LogError) { throw .full("test") }
-    func close(_ run: RunID) async throws(LogError) { throw .full("test") }
+    func close(_ run: RunID, hasFailed: Bool) async throws(LogError) { throw .full("test") }
 
     func read(
         _ run: RunID,

@@ -39,6 +39,7 @@ final class RunOrphanTests: Sendable {
         let log = try await second.log(of: order)
         let note = "the runner restarted; any remaining processes of this run were stopped"
         #expect(log == ["note \(note)"])
+        #expect(try await second.sink.read(order.grant.run, from: 0, limit: 1).hasFailed)
         let report = try await second.report(of: order)
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended")

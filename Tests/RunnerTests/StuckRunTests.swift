@@ -232,7 +232,7 @@ private struct SilentSink: LogSink {
     }
 
     func record(_ facts: RunFacts, of run: RunID) async throws(LogError) { await park() }
-    func close(_ run: RunID) async throws(LogError) { await park() }
+    func close(_ run: RunID, hasFailed: Bool) async throws(LogError) { await park() }
 
     func read(
         _ run: RunID,

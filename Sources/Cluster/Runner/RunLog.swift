@@ -55,6 +55,8 @@ final class RunLog {
     ///
     /// This ends within 50 ms after a line is printed, or when the output grows too large.
     var canStoreWhole = false
+    /// Whether the run has ended without success, so that retention counts its log separately.
+    var hasRunFailed = false
     /// Whether a previous process, or a write of unknown outcome, may have stored the whole log.
     private var mayBeStored = false
     private var mask = SecretMask.none
@@ -225,6 +227,7 @@ final class RunLog {
         mayBeStored = true
         var whole = WholeLog(lines, of: run, job: job, keep: keep)
         whole.facts = facts
+        whole.hasFailed = hasRunFailed
         return whole
     }
 
@@ -312,6 +315,7 @@ extension RunLog {
         let rest = RunLog(job: job, keep: keep)
         rest.isOpen = isOpen
         rest.end = nil
+        rest.hasRunFailed = hasRunFailed
         if lostBytes > 0 { rest.addNote(OutputBacklog.note(onMissing: lostBytes), at: wall) }
         return rest
     }

@@ -42,7 +42,7 @@ extension RunManager {
             keep(report, of: order)
             let note = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             let text = "the runner stopped before it had written all of this log\(note)"
-            endLog(leftOpenBy: order, closingWith: text)
+            endLog(leftOpenBy: order, as: report.state, closingWith: text)
         }
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
@@ -73,7 +73,7 @@ extension RunManager {
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
             conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
-            return endLog(leftOpenBy: order, closingWith: reason.text)
+            return endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
@@ -91,7 +91,7 @@ extension RunManager {
             note: unconfirmedEnd?.note
         )
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
-        endLog(leftOpenBy: order, closingWith: Self.orphanNote(for: ending))
+        endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
     }
 
     /// Why `task` may still be running elsewhere after its runner and local processes are gone.

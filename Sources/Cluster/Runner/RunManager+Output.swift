@@ -54,9 +54,10 @@ extension RunManager {
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.
     ///
     /// A run that printed nothing gets a log now, as proof that it ended.
-    func endLog(leftOpenBy order: RunOrder, closingWith text: String) {
+    func endLog(leftOpenBy order: RunOrder, as state: RunState, closingWith text: String) {
         let run = order.grant.run
         logs[run] = RunLog(continuing: order)
+        logs[run]?.hasRunFailed = !state.isSuccessful
         logs[run]?.addNote(text, at: SystemClock.wall)
         endLog(of: run)
     }
@@ -142,7 +143,7 @@ extension RunManager {
             return page.end
         case .append(let batch, let start): return try await sink.append(batch, to: run, at: start)
         case .saveFacts(let facts): try await sink.record(facts, of: run)
-        case .close: try await sink.close(run)
+        case .close: try await sink.close(run, hasFailed: entry.hasRunFailed)
         }
         return nil
     }

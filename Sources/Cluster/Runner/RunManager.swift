@@ -448,6 +448,7 @@ package actor RunManager: EventLoopActor {
         if entry.lease?.isInherited == true {
             addNote(state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }
+        output?.hasRunFailed = !state.isSuccessful
         endLog(of: run)
         conclude(report, of: entry.order)
         releaseStopWaiters()

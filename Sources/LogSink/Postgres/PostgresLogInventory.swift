@@ -8,20 +8,27 @@
 enum PostgresLogInventory {
     /// The number of logs compared with their entries in one transaction.
     static let page = 500
+    /// The index whose presence shows that ``tables`` has been run.
+    static let marker = "log_entry_by_outcome"
 
-    /// Creates the inventory; earlier releases ignore it, so it needs no new schema version.
+    /// Creates an empty inventory, and the table that lists the logs of failed runs.
+    ///
+    /// Earlier releases ignore both, so they need no new schema version. A column of `log` would do
+    /// for that list, but could not be added while `pg_dump` is running.
     static let tables = """
+        CREATE TABLE IF NOT EXISTS log_failure(id bigint PRIMARY KEY);
+        DROP TABLE IF EXISTS log_entry, log_job, log_share, log_upkeep;
         CREATE TABLE log_entry(
             id bigint PRIMARY KEY, closed_at bigint, kept bigint NOT NULL,
             run text COLLATE "C" NOT NULL, job text COLLATE "C" NOT NULL,
-            tenant text COLLATE "C" NOT NULL
+            tenant text COLLATE "C" NOT NULL, has_failed boolean NOT NULL
         ) WITH (autovacuum_vacuum_scale_factor = 0.02);
         CREATE INDEX ON log_entry(id) WHERE closed_at IS NULL;
-        CREATE INDEX ON log_entry(job, run);
+        CREATE INDEX \(marker) ON log_entry(job, has_failed, run);
         CREATE INDEX ON log_entry(job, closed_at) WHERE closed_at IS NOT NULL;
         CREATE INDEX ON log_entry(tenant, closed_at, run) WHERE closed_at IS NOT NULL;
         CREATE TABLE log_job(
-            job text COLLATE "C" PRIMARY KEY, logs bigint NOT NULL,
+            job text COLLATE "C" PRIMARY KEY, logs bigint NOT NULL, failures bigint NOT NULL,
             keep_runs bigint, keep_age bigint, due_at bigint
         ) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02);
         CREATE INDEX ON log_job(due_at);
@@ -33,10 +40,11 @@ enum PostgresLogInventory {
         SET search_path FROM CURRENT AS $body$ BEGIN
             IF TG_OP = 'TRUNCATE' THEN
                 UPDATE log_upkeep SET settled = 0, audited = 0;
-                TRUNCATE log_entry, log_job, log_share;
+                TRUNCATE log_entry, log_job, log_share, log_failure;
             ELSE
                 -- Every round compares the entries of open logs with the logs.
                 UPDATE log_entry SET closed_at = NULL WHERE id = ANY(ARRAY(SELECT id FROM gone));
+                DELETE FROM log_failure WHERE id = ANY(ARRAY(SELECT id FROM gone));
             END IF;
             RETURN NULL;
         END $body$;
@@ -92,15 +100,24 @@ enum PostgresLogInventory {
         ORDER BY id LIMIT \(page)
         """
 
+    /// Selects the closed logs beyond the newest `limit` of each outcome, for a row of `log_job`.
+    private static func surplus(of row: String, beyond limit: String) -> String {
+        """
+        SELECT id, kept
+        FROM (VALUES (false, \(row).logs - \(row).failures), (true, \(row).failures))
+            AS outcome(has_failed, logs), LATERAL (
+            SELECT * FROM log_entry WHERE job = \(row).job AND has_failed = outcome.has_failed
+            ORDER BY run LIMIT greatest(0, outcome.logs - \(row).\(limit))
+        ) AS surplus WHERE closed_at IS NOT NULL
+        """
+    }
+
     /// Closed logs that their jobs no longer keep at the time `$1`.
     static let expiredLogs = """
         SELECT id, due.job, kept, false FROM (
             SELECT * FROM log_job WHERE due_at < $1 ORDER BY due_at LIMIT \(ExpiredLog.step)
         ) AS due, LATERAL (
-            (SELECT id, kept FROM (
-                SELECT * FROM log_entry WHERE job = due.job
-                ORDER BY run LIMIT greatest(0, logs - keep_runs)
-            ) AS surplus WHERE closed_at IS NOT NULL LIMIT \(ExpiredLog.step))
+            (\(surplus(of: "due", beyond: "keep_runs")) LIMIT \(ExpiredLog.step))
             UNION (SELECT id, kept FROM log_entry WHERE job = due.job AND closed_at < $1 - keep_age
                 ORDER BY closed_at LIMIT \(ExpiredLog.step))
         ) AS expired LIMIT \(ExpiredLog.step)
@@ -146,7 +163,8 @@ enum PostgresLogInventory {
     static let reconcile = """
         WITH actual AS (
             SELECT id, closed_at, kept, run, job, coalesce((SELECT tenant FROM log_tenant
-                WHERE job = log.job COLLATE "default"), '') COLLATE "C" AS tenant
+                WHERE job = log.job COLLATE "default"), '') COLLATE "C" AS tenant,
+                coalesce((SELECT true FROM log_failure WHERE id = log.id), false) AS has_failed
             FROM log WHERE id = ANY($1)
         ), known AS (SELECT * FROM log_entry WHERE id = ANY($1)
         ), added AS (TABLE actual EXCEPT TABLE known
@@ -158,14 +176,16 @@ enum PostgresLogInventory {
             WHERE id = ANY(ARRAY(SELECT id FROM known EXCEPT SELECT id FROM actual))
         ), written AS (
             INSERT INTO log_entry TABLE added ON CONFLICT(id) DO UPDATE
-            SET (closed_at, kept, run, job, tenant) =
-                (excluded.closed_at, excluded.kept, excluded.run, excluded.job, excluded.tenant)
+            SET (closed_at, kept, run, job, tenant, has_failed) = (excluded.closed_at,
+                excluded.kept, excluded.run, excluded.job, excluded.tenant, excluded.has_failed)
         ), shared AS (
             INSERT INTO log_share SELECT tenant, sum(sign * kept) FROM changes GROUP BY tenant
             ON CONFLICT(tenant) DO UPDATE SET bytes = log_share.bytes + excluded.bytes
         )
-        INSERT INTO log_job SELECT job, sum(sign) FROM changes GROUP BY job
-        ON CONFLICT(job) DO UPDATE SET logs = log_job.logs + excluded.logs
+        INSERT INTO log_job
+        SELECT job, sum(sign), sum(sign * has_failed::int4) FROM changes GROUP BY job
+        ON CONFLICT(job) DO UPDATE
+        SET logs = log_job.logs + excluded.logs, failures = log_job.failures + excluded.failures
         """
 
     /// Records when each of the jobs `$1` next loses a log, keeping at most `$2` logs for `$3` ms.
@@ -180,10 +200,7 @@ enum PostgresLogInventory {
                 ORDER BY job DESC, run DESC LIMIT 1) AS newest ON true
             WHERE known.job = ANY($1)
         ), planned AS MATERIALIZED (
-            SELECT *, CASE WHEN EXISTS (SELECT FROM (
-                    SELECT closed_at FROM log_entry WHERE job = keeping.job
-                    ORDER BY run LIMIT greatest(0, logs - runs)
-                ) AS surplus WHERE closed_at IS NOT NULL) THEN -1
+            SELECT *, CASE WHEN EXISTS (\(surplus(of: "keeping", beyond: "runs"))) THEN -1
                 ELSE age + (SELECT closed_at FROM log_entry WHERE job = keeping.job
                     AND closed_at IS NOT NULL ORDER BY closed_at LIMIT 1) END AS due
             FROM keeping WHERE logs > 0
@@ -193,7 +210,7 @@ enum PostgresLogInventory {
         ), forgotten AS (
             DELETE FROM log_tenant WHERE job = ANY(ARRAY(TABLE unused) COLLATE "default")
         )
-        INSERT INTO log_job SELECT job, logs, runs, age, due FROM planned
+        INSERT INTO log_job SELECT job, logs, failures, runs, age, due FROM planned
         WHERE (runs, age, due) IS DISTINCT FROM (keep_runs, keep_age, due_at)
         ON CONFLICT(job) DO UPDATE SET (keep_runs, keep_age, due_at) =
             (excluded.keep_runs, excluded.keep_age, excluded.due_at)

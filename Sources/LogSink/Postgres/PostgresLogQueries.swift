@@ -96,10 +96,12 @@ enum PostgresLogQueries {
                     end_offset, head_end, tail_start, is_head_full, kept, facts)
                 VALUES($1, $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)
                 ON CONFLICT(run) DO NOTHING RETURNING id
+            ), marked AS (
+                INSERT INTO log_failure SELECT id FROM made WHERE $13
             ), written AS (
                 INSERT INTO chunk(log, start, lines)
                 SELECT id, new.start, new.lines
-                FROM made, unnest($13::int8[], $14::bytea[]) AS new(start, lines)
+                FROM made, unnest($14::int8[], $15::bytea[]) AS new(start, lines)
             )
             SELECT id FROM made
             """,
@@ -109,16 +111,21 @@ enum PostgresLogQueries {
                 .integer(log.keep.age.storedAge), .integer(layout.end),
                 .integer(layout.headEnd),
                 .integer(layout.tailStart), .flag(layout.isHeadFull), .integer(layout.kept),
-                .text(log.facts.isEmpty ? nil : log.facts.text),
+                .text(log.facts.isEmpty ? nil : log.facts.text), .flag(log.hasFailed),
                 .integers(chunks.map(\.start)), .blobs(chunks.map(\.packed)),
             ]
         )
     }
 
-    static func close(_ run: RunID, at now: Instant) -> Step {
+    static func close(_ run: RunID, hasFailed: Bool, at now: Instant) -> Step {
         Step(
-            "UPDATE log SET closed_at = $2 WHERE run = $1 AND closed_at IS NULL",
-            [.text(run.text), .integer(now.unixMilliseconds)]
+            """
+            WITH closed AS (
+                UPDATE log SET closed_at = $2 WHERE run = $1 AND closed_at IS NULL RETURNING id
+            )
+            INSERT INTO log_failure SELECT id FROM closed WHERE $3 ON CONFLICT DO NOTHING
+            """,
+            [.text(run.text), .integer(now.unixMilliseconds), .flag(hasFailed)]
         )
     }
 

@@ -50,7 +50,7 @@ struct PostgresLogSchema {
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]
         try connection.configure(schema: schema, settings: settings, until: deadline)
-        if try has(table: "log_upkeep"), try storedVersion() == Self.version { return }
+        if try has(PostgresLogInventory.marker), try storedVersion() == Self.version { return }
         // A process that waits here while another creates the tables does not create them again.
         let lock = "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))"
         _ = try connection.run([.begin, .once(lock, [.text(schema)])], until: deadline)
@@ -70,7 +70,7 @@ struct PostgresLogSchema {
                 """
             )
         }
-        if try !has(table: "log_upkeep") {
+        if try !has(PostgresLogInventory.marker) {
             try connection.execute(PostgresLogInventory.tables, until: deadline)
         }
         _ = try connection.run(
@@ -90,7 +90,7 @@ struct PostgresLogSchema {
             schema
         ).first?.text(0)
         // Logs may share the schema of a store.
-        if let names, try !has(table: "open_run") {
+        if let names, try !has("open_run") {
             throw refusal(
                 """
                 the schema \(schema) contains tables that are not Rota's log tables (\(names)). \
@@ -103,14 +103,18 @@ struct PostgresLogSchema {
 
     /// Returns the schema version, or 0 if the tables do not exist.
     private func storedVersion() throws(PostgresError) -> Int64 {
-        guard try has(table: "log_version") else { return 0 }
+        guard try has("log_version") else { return 0 }
         return try query("SELECT max(number) FROM \(schema).log_version").first?.integer(0) ?? 0
     }
 
-    private func has(table: String) throws(PostgresError) -> Bool {
+    /// Whether the schema has a table or an index of this name.
+    private func has(_ name: String) throws(PostgresError) -> Bool {
         // Unlike to_regclass, this sees what was committed while we waited for the lock.
-        let sql = "SELECT 1 FROM pg_tables WHERE schemaname = $1 AND tablename = $2"
-        return try query(sql, schema, table).first != nil
+        let sql = """
+            SELECT 1 FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = $1 AND relname = $2
+            """
+        return try query(sql, schema, name).first != nil
     }
 
     @discardableResult

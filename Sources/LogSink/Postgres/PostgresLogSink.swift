@@ -95,11 +95,12 @@ package actor PostgresLogSink: LogSink {
         try await reader.facts(of: run)
     }
 
-    package func close(_ run: RunID) async throws(LogError) {
+    package func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
         try flush(run)
         forget(run)
         let responses = try client.runWithRetry([
-            PostgresLogQueries.close(run, at: clock()), PostgresLogQueries.row(of: run),
+            PostgresLogQueries.close(run, hasFailed: hasFailed, at: clock()),
+            PostgresLogQueries.row(of: run),
         ])
         guard PostgresLogQueries.row(responses[1]) != nil else { throw .noSuchLog(run) }
         await reader.grew(run, to: nil)

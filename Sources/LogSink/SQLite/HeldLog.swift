@@ -1,7 +1,4 @@
 // Lists the logs in a node's files by their origin, which is the node that wrote them.
-//
-// Nodes keep copies of each other's logs. A job's spare logs are the older copies that are kept
-// beyond its `keep.runs`, because the records of failed runs outlast that limit.
 
 internal import SQLite
 package import Vocabulary
@@ -31,23 +28,19 @@ package struct LogCutoff: Equatable, Sendable {
 }
 
 extension SQLiteLogTables {
-    /// Lists the logs of `origin`, or all, newest first: each job's spare logs, or its others.
-    func heldLogs(
-        of origin: NodeName?,
-        spareRuns: Int,
-        spares: Bool = false
-    ) throws(LogError) -> [HeldLog] {
+    /// Lists the logs of `origin`, or all, that are within their job's `keep.runs`, newest first.
+    func heldLogs(of origin: NodeName?, margin: Int) throws(LogError) -> [HeldLog] {
         let sql = """
             SELECT * FROM (
                 SELECT run, job, byte_limit, first_value(keep_runs) OVER runs - ?1 AS wanted,
                     first_value(keep_age) OVER runs, end_offset, closed_at,
-                    coalesce(closed_at, opened_at), row_number() OVER runs AS place
+                    coalesce(closed_at, opened_at), \(Self.place(by: hasFailed)) AS place
                 FROM log \(origin == nil ? "" : "WHERE origin = ?2")
                 WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
-            ) WHERE place \(spares ? ">" : "<=") wanted
+            ) WHERE place <= wanted
             ORDER BY run DESC LIMIT \(HeldLog.listLimit)
             """
-        var values: [SQLValue] = [.integer(spareRuns)]
+        var values: [SQLValue] = [.integer(margin)]
         if let origin { values.append(.text(origin.text)) }
         return try LogError.translating {
             try connection.query(sql, values) { row in
@@ -69,16 +62,11 @@ extension SQLiteLogTables {
 
 // These need a file that was opened with `holdsCopies`.
 extension SQLiteLogSink {
-    /// Lists the logs of `origin`, newest first.
+    /// Lists the logs that `origin` itself would keep, newest first.
     ///
-    /// `spareRuns` is what was added to each job's `keep.runs`; those logs are left out, or with
-    /// `spares` are the only ones listed.
-    package func heldLogs(
-        of origin: NodeName,
-        spareRuns: Int,
-        spares: Bool = false
-    ) throws(LogError) -> [HeldLog] {
-        try tables.heldLogs(of: origin, spareRuns: spareRuns, spares: spares)
+    /// `margin` is what was added to each job's `keep.runs` when the copies were stored.
+    package func heldLogs(of origin: NodeName, margin: Int) throws(LogError) -> [HeldLog] {
+        try tables.heldLogs(of: origin, margin: margin)
     }
 
     /// Returns the origins of all logs, with one index lookup for each origin.

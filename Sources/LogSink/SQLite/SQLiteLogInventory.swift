@@ -88,7 +88,7 @@ struct SQLiteLogInventory {
     /// Selects the expired logs of due jobs; the retention of a job's newest run applies to all.
     private static let surplusOfDueJobs = """
         SELECT id, run FROM (
-            SELECT id, run, closed_at, row_number() OVER runs AS place,
+            SELECT id, run, closed_at, \(SQLiteLogTables.place(by: "has_failed")) AS place,
                 first_value(keep_runs) OVER runs AS keep_runs,
                 first_value(keep_age) OVER runs AS keep_age
             FROM log WHERE job IN (SELECT job FROM job_logs WHERE due < ?1)

@@ -85,7 +85,7 @@ package actor SQLiteLogReader: LogReader {
 
     /// Lists the logs in the file, newest first.
     package func heldLogs() throws(LogError) -> [HeldLog] {
-        try tables()?.heldLogs(of: nil, spareRuns: 0) ?? []
+        try tables()?.heldLogs(of: nil, margin: 0) ?? []
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
@@ -105,11 +105,16 @@ package actor SQLiteLogReader: LogReader {
 
     /// Returns the file's tables, or `nil` until the writer has created them.
     private func tables() throws(LogError) -> SQLiteLogTables? {
-        if let opened { return opened }
+        if let opened, opened.hasOutcomes { return opened }
         do throws(SQLiteError) {
-            let connection = try Connection(path: path, isReadOnly: true)
+            let connection =
+                if let opened { opened.connection } else {
+                    try Connection(path: path, isReadOnly: true)
+                }
             guard try SQLiteLogSchema.isReady(connection) else { return nil }
-            opened = SQLiteLogTables(connection: connection)
+            // The writer may be of an earlier release, and may be replaced at any time.
+            let hasOutcomes = try SQLiteLogSchema.hasOutcomes(connection)
+            opened = SQLiteLogTables(connection: connection, hasOutcomes: hasOutcomes)
             return opened
         } catch {
             guard FileStore.exists(path) else { return nil }

@@ -63,6 +63,13 @@ enum SQLiteLogSchema {
         CREATE INDEX log_of_origin ON log(origin);
         """
 
+    /// Adds whether each log's run has failed, which earlier releases also ignore.
+    private static let outcomes = """
+        ALTER TABLE log ADD COLUMN has_failed INTEGER NOT NULL DEFAULT 0;
+        DROP INDEX log_of_job;
+        CREATE INDEX log_of_job ON log(job, run, closed_at, keep_runs, keep_age, has_failed);
+        """
+
     /// Creates or migrates the tables for this release.
     ///
     /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
@@ -73,9 +80,22 @@ enum SQLiteLogSchema {
             if found < 1 { try connection.execute(tables + migrationToV1) }
             if found < 2 { try connection.execute(migrationToV2) }
             try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
-            let column = "SELECT count(*) FROM pragma_table_info('log') WHERE name = 'origin'"
-            if holdsCopies, try connection.number(column) == 0 { try connection.execute(origins) }
+            if try !hasOutcomes(connection) { try connection.execute(outcomes) }
+            if holdsCopies, try !hasColumn("origin", connection) { try connection.execute(origins) }
         }
+    }
+
+    /// Whether the file records which runs have failed, as it does once this release has written it.
+    static func hasOutcomes(_ connection: Connection) throws(SQLiteError) -> Bool {
+        try hasColumn("has_failed", connection)
+    }
+
+    private static func hasColumn(
+        _ name: String,
+        _ connection: Connection
+    ) throws(SQLiteError) -> Bool {
+        let sql = "SELECT count(*) FROM pragma_table_info('log') WHERE name = ?"
+        return try connection.number(sql, [.text(name)]) > 0
     }
 
     /// Whether the writer has created the tables that a reader needs.

@@ -25,7 +25,7 @@ extension SQLiteLogSink {
             try await skip(run, to: part.next)
             end = part.next
         }
-        if part.isLast, end == part.next { try await close(run) }
+        if part.isLast, end == part.next { try await close(run, hasFailed: part.hasFailed) }
         return end
     }
 }

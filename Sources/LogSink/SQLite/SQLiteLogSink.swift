@@ -119,11 +119,13 @@ package actor SQLiteLogSink: LogSink {
         try tables.facts(of: run)
     }
 
-    package func close(_ run: RunID) async throws(LogError) {
+    package func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
         try flush(run)
         open[run] = nil
-        let sql = "UPDATE log SET closed_at = ? WHERE run = ? AND closed_at IS NULL"
-        let changed = try execute(sql, [.integer(clock().unixMilliseconds), .text(run.text)])
+        let changed = try execute(
+            "UPDATE log SET closed_at = ?, has_failed = ? WHERE run = ? AND closed_at IS NULL",
+            [.integer(clock().unixMilliseconds), .integer(hasFailed ? 1 : 0), .text(run.text)]
+        )
         if changed == 0 { _ = try row(of: run) }
         waiters.ended(run)
     }
@@ -152,9 +154,13 @@ package actor SQLiteLogSink: LogSink {
     }
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
+    ///
+    /// Their runs count as failed, since nobody saw them end.
     package func close(openedBefore time: Instant) async throws(LogError) {
         let sql = "SELECT run FROM log WHERE closed_at IS NULL AND opened_at < ?"
-        for run in try texts(sql, .integer(time.unixMilliseconds)) { try await close(RunID(run)) }
+        for run in try texts(sql, .integer(time.unixMilliseconds)) {
+            try await close(RunID(run), hasFailed: true)
+        }
     }
 
     package func read(

@@ -7,12 +7,25 @@ internal import Vocabulary
 /// One connection to a log file; confine it to the actor that opened it.
 struct SQLiteLogTables {
     let connection: Connection
+    /// Whether the file has the column `has_failed`; one without it can only be read.
+    var hasOutcomes = true
+
+    /// SQL for whether a log's run has failed.
+    var hasFailed: String { hasOutcomes ? "has_failed" : "0" }
+
+    /// SQL for a log's place in the window `runs`, counting only the logs with the same outcome.
+    static func place(by hasFailed: String) -> String {
+        """
+        CASE WHEN \(hasFailed) THEN sum(\(hasFailed)) OVER runs
+            ELSE sum(NOT \(hasFailed)) OVER runs END
+        """
+    }
 
     // MARK: Reading
 
     /// Returns the row of `run`, or `nil` if it has no log.
     func row(of run: RunID) throws(SQLiteError) -> LogRow? {
-        let sql = "SELECT \(LogRow.columns) FROM log WHERE run = ?"
+        let sql = "SELECT \(LogRow.columns), \(hasFailed) FROM log WHERE run = ?"
         return try connection.query(sql, [.text(run.text)]) { LogRow($0) }.first
     }
 
@@ -20,17 +33,17 @@ struct SQLiteLogTables {
     func firstPages(of runs: [RunID], limit: Int) throws(SQLiteError) -> [RunID: LogPage] {
         // The chunks of a page begin within `limit` bytes of the start of the head or of the tail.
         let sql = """
-            SELECT \(LogRow.columns), wanted.key, start, lines
+            SELECT \(LogRow.columns), \(hasFailed), wanted.key, start, lines
             FROM json_each(?1) AS wanted CROSS JOIN log ON run = wanted.value
             LEFT JOIN chunk ON chunk.log = log.id
                 AND (start <= ?2 OR start - tail_start BETWEEN 0 AND ?2)
             """
         var found = [(row: LogRow, chunks: [LogChunk])?](repeating: nil, count: runs.count)
         _ = try connection.query(sql, [Self.list(runs[...]), .integer(limit)]) { row in
-            let index = Int(row.integer(7))
+            let index = Int(row.integer(8))
             if found[index] == nil { found[index] = (LogRow(row), []) }
-            guard !row.isNull(8) else { return }
-            found[index]?.chunks.append(LogChunk(start: row.integer(8), packed: row.blob(9)))
+            guard !row.isNull(9) else { return }
+            found[index]?.chunks.append(LogChunk(start: row.integer(9), packed: row.blob(10)))
         }
         var pages = [RunID: LogPage](minimumCapacity: runs.count)
         for case (let run, let log?) in zip(runs, found) {
@@ -201,6 +214,7 @@ struct SQLiteLogTables {
             row.put(layout.isHeadFull ? 1 : 0)
             row.put(layout.kept)
             row.put(log.facts.isEmpty ? .null : .text(log.facts.text))
+            row.put(log.hasFailed ? 1 : 0)
             if let origin { row.put(origin.text) }
         }
         let count = connection.changeCount
@@ -215,8 +229,8 @@ struct SQLiteLogTables {
         """
         INSERT OR FAIL INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
             end_offset, head_end, tail_start, is_head_full, kept,
-            facts\(withOrigin ? ", origin" : ""))
-        VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?\(withOrigin ? ", ?" : ""))
+            facts, has_failed\(withOrigin ? ", origin" : ""))
+        VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?\(withOrigin ? ", ?" : ""))
         ON CONFLICT(run) DO NOTHING
         """
     }
@@ -257,7 +271,7 @@ extension LogRow {
     fileprivate static let columns =
         "log.id, byte_limit, end_offset, head_end, tail_start, is_head_full, closed_at"
 
-    /// Reads a result that begins with ``columns``.
+    /// Reads a result that begins with ``columns`` and whether the run has failed.
     fileprivate init(_ row: borrowing Row) {
         self.init(
             number: row.integer(0),
@@ -266,7 +280,8 @@ extension LogRow {
             headEnd: row.integer(3),
             tailStart: row.integer(4),
             isHeadFull: row.integer(5) != 0,
-            isClosed: !row.isNull(6)
+            isClosed: !row.isNull(6),
+            hasFailed: row.integer(7) != 0
         )
     }
 }

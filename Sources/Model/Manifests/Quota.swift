@@ -30,7 +30,7 @@ package enum Quota: String, CaseIterable, Sendable {
         switch self {
         case .running: "The maximum number of concurrent runs."
         case .starts: "How many runs may start in any hour."
-        case .logBytes: "The maximum log space: `keep.log` times `keep.runs`, summed over all jobs."
+        case .logBytes: "The limit on `keep.log` times `keep.runs`, summed over all jobs."
         case .messages: "How many messages may be sent in any hour, excluding alerts."
         case .timers: "The maximum number of timers, including finished ones that are still kept."
         case .jobs, .tokens, .calendars, .channels, .templates, .policies, .pools, .secrets, .users:

@@ -28,6 +28,8 @@ package struct Timings: Equatable, Sendable {
     package var absentEphemeralNode = Duration.seconds(60)
     /// How long a node may be away, as during a restart, before its logs are copied again.
     package var absentHolder = Duration.seconds(300)
+    /// How often a node applies retention, to its logs and in the store.
+    package var retention = Duration.seconds(60)
 
     package init() {}
 
@@ -51,6 +53,7 @@ package struct Timings: Equatable, Sendable {
             case "overdue-work": overdueWork = duration
             case "absent-ephemeral-node": absentEphemeralNode = duration
             case "absent-holder": absentHolder = duration
+            case "retention": retention = duration
             default: return nil
             }
         }

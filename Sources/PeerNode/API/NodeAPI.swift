@@ -198,7 +198,9 @@ struct NodeAPI: Sendable {
         var logs = (items ?? []).compactMap { WholeLog($0) }
         guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
         var counts = (body["runs"]?.array ?? [])[...]
+        var failures = (body["failed"]?.array ?? [])[...]
         for index in logs.indices {
+            logs[index].hasFailed = failures.popFirst()?.bool == true
             logs[index].keep.runs = Int(counts.popFirst()?.integer ?? .max)
         }
         try await copyStore.store(logs, from: body["origin"]?.string.map { NodeName($0) })

@@ -157,6 +157,8 @@ final class LogCopier: Sendable {
     /// the next.
     func copyRound(to neighbour: Neighbour) async {
         let due = pending.withLock { $0.beginRound(to: neighbour.name) }
+        let refused = pending.withLock { exchange(&$0.refused, with: 0) }
+        if refused > 0 { log.warning("copies.queue-full", ["logs": "\(refused)"]) }
         guard !due.isEmpty,
             let lengths = await ifSuccessful({ try await logs.lengths(of: Array(due.keys)) }),
             await copyShortLogs(among: due, lengths, to: neighbour)
@@ -205,6 +207,7 @@ final class LogCopier: Sendable {
             let body: Value = [
                 "logs": .array(batch.map(\.value)), "origin": .string(origin.text),
                 "runs": .array(batch.map { .of($0.keep.runs) }),
+                "failed": .array(batch.map { .bool($0.hasFailed) }),
             ]
             guard let response = await post(body, at: "/v1/copies", to: neighbour) else {
                 return false

@@ -5,8 +5,8 @@ internal import Vocabulary
 
 /// Stores the log copies that neighbours send.
 struct LogCopies: Sendable {
-    /// How many copies are kept beyond a job's `keep.runs`, since failed runs are recorded longer.
-    static let spareRuns = 1_000
+    /// How many copies are kept beyond a job's `keep.runs`, since they may come from several nodes.
+    static let margin = 1_000
     /// The age after which a copy that is still open is assumed never to complete.
     private static let openAge = Duration.seconds(30 * 86_400)
     /// The size limit in bytes for the copy of one log, whatever its job allows.
@@ -58,7 +58,7 @@ struct LogCopies: Sendable {
     /// The retention of the copies of a job whose own logs are kept by `options`.
     static func clamped(_ options: Retention) -> Retention {
         var keep = options
-        keep.runs = min(max(0, options.runs), .max - spareRuns) + spareRuns
+        keep.runs = min(max(0, options.runs), .max - margin) + margin
         keep.logBytes = min(options.logBytes, Self.logLimit)
         return keep
     }

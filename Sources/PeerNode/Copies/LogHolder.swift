@@ -59,26 +59,16 @@ final class LogHolder: Sendable {
     }
 
     /// Lists the logs of `origin` by file, without those that ``LogCopier`` is still following.
-    ///
-    /// With `spares`, it lists the copies beyond each job's `keep.runs` instead.
-    func logs(
-        of origin: NodeName,
-        spares: Bool
-    ) async throws(LogError) -> [(any LogReader, [HeldLog])] {
+    func logs(of origin: NodeName) async throws(LogError) -> [(any LogReader, [HeldLog])] {
         var lists: [(any LogReader, [HeldLog])] = []
-        if origin == name, !spares {
+        if origin == name {
             let includesOpen = isLeaving.withLock { $0 }
             lists.append(
                 (own, try await own.heldLogs().filter { includesOpen || $0.length.isComplete })
             )
         }
         for file in try copyFiles() {
-            let logs = try await file.heldLogs(
-                of: origin,
-                spareRuns: LogCopies.spareRuns,
-                spares: spares
-            )
-            lists.append((file, logs))
+            lists.append((file, try await file.heldLogs(of: origin, margin: LogCopies.margin)))
         }
         return lists
     }

@@ -98,26 +98,19 @@ struct LogRepair: Sendable {
         }
     }
 
+    /// Hands over the logs of all origins, with retries; returns why any were not taken.
     private func handOver() async throws -> String? {
         // The copies of a departed origin are the likeliest to have no other holder.
         let alive = Set(members().aliveNodes.map(\.name) + [holder.name])
         let all = try await holder.origins()
-        let origins = all.filter { !alive.contains($0) } + all.filter { alive.contains($0) }
-        let why = try await send(origins, for: .handOver(spares: false))
-        let whyOfSpares = try await send(origins, for: .handOver(spares: true))
-        return why ?? whyOfSpares
-    }
-
-    /// Hands over the logs of the origins `all`, with retries; returns why any were not taken.
-    private func send(_ all: [NodeName], for purpose: RepairPass.Purpose) async throws -> String? {
-        var origins = all
+        var origins = all.filter { !alive.contains($0) } + all.filter { alive.contains($0) }
         var why: String?
         for _ in 0..<Self.handOverAttempts where !origins.isEmpty {
             var pass = RepairPass(self)
             var left = 0
             try await exchange(&origins, with: []).attemptEach { origin in
                 let candidates = HolderCandidates(for: origin, among: members())
-                let outcome = try await pass.copy(origin, to: candidates, for: purpose)
+                let outcome = try await pass.copy(origin, to: candidates, for: .handOver)
                 left += outcome.left
                 if outcome.left > 0 { origins.append(origin) }
             }

@@ -16,7 +16,7 @@ struct PendingCopies: Equatable, Sendable {
         var isSuccessfulTimer = false
     }
 
-    /// The maximum number of tracked runs; further ones are not copied.
+    /// The maximum number of tracked runs; further ones wait for the next ``LogRepair``.
     static let limit = 20_000
     /// The lower limit for successful timers, so that a burst leaves room for all other runs.
     static let successfulTimerLimit = 15_000
@@ -27,6 +27,8 @@ struct PendingCopies: Equatable, Sendable {
     private var neighbour: NodeName?
     /// Whether the copy loop is active.
     var isAwake = false
+    /// The number of logs that found no room, since that was last reported.
+    var refused = 0
 
     /// Updates `isAwake`, and returns whether there is work for another round.
     mutating func staysAwake() -> Bool {
@@ -37,7 +39,8 @@ struct PendingCopies: Equatable, Sendable {
     /// Tracks `run`, unless it is tracked already or there is no room for it.
     mutating func add(_ copy: Copy, of run: RunID) {
         let limit = copy.isSuccessfulTimer ? Self.successfulTimerLimit : Self.limit
-        if copies.count < limit, copies[run] == nil { copies[run] = copy }
+        guard copies[run] == nil else { return }
+        if copies.count < limit { copies[run] = copy } else { refused += 1 }
     }
 
     /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
@@ -54,20 +57,19 @@ struct PendingCopies: Equatable, Sendable {
         return copies
     }
 
-    /// Forgets the logs of successful timers that have more successors than a neighbour keeps.
+    /// Forgets the logs of successful timers that have more successors than their job keeps.
     ///
     /// Retention is about to delete these logs, so copying them would be wasted work.
     private mutating func dropSurplus() {
-        guard copies.count > LogCopies.spareRuns else { return }
         var byJob: [UID: [RunID]] = [:]
         for (run, copy) in copies where copy.isSuccessfulTimer && copy.offset == 0 {
             byJob[copy.job, default: []].append(run)
         }
-        for runs in byJob.values where runs.count > LogCopies.spareRuns {
+        for runs in byJob.values {
             let newestFirst = runs.sorted(by: >)
             // As in retention, the newest run's setting applies to all.
             guard let keep = copies[newestFirst[0]]?.keep else { continue }
-            for run in newestFirst.dropFirst(LogCopies.clamped(keep).runs) { copies[run] = nil }
+            for run in newestFirst.dropFirst(max(0, keep.runs)) { copies[run] = nil }
         }
     }
 }

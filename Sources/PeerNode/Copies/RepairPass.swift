@@ -16,11 +16,7 @@ struct RepairPass {
         /// Two candidates should hold each log; with `waits`, nothing is sent while one is away.
         case repair(waits: Bool)
         /// This node is stopping, so one other candidate should hold each log and copy it later.
-        ///
-        /// It covers either the `spares`, which are the copies beyond `keep.runs`, or the rest.
-        case handOver(spares: Bool)
-
-        var isHandOver: Bool { if case .handOver = self { true } else { false } }
+        case handOver
     }
 
     struct Outcome {
@@ -67,10 +63,10 @@ struct RepairPass {
     ) async throws -> Outcome {
         var outcome = Outcome()
         let peers = candidates.alive.filter { $0.name != repair.holder.name }
-        guard !peers.isEmpty || purpose.isHandOver else { return outcome }
+        guard !peers.isEmpty || purpose == .handOver else { return outcome }
         // A holder that is no longer a candidate does not count, since readers may not ask it.
-        let wanted = purpose.isHandOver || peers.count < candidates.alive.count ? 1 : 2
-        for (file, logs) in try await lists(of: origin, among: candidates, for: purpose) {
+        let wanted = purpose == .handOver || peers.count < candidates.alive.count ? 1 : 2
+        for (file, logs) in try await repair.holder.logs(of: origin) {
             var rest = logs[...]
             while !rest.isEmpty {
                 try Task.checkCancellation()
@@ -108,20 +104,6 @@ struct RepairPass {
         return outcome
     }
 
-    /// Lists by file the local logs of `origin`; a repair includes spares if the origin is down.
-    private func lists(
-        of origin: NodeName,
-        among candidates: HolderCandidates,
-        for purpose: Purpose
-    ) async throws -> [(any LogReader, [HeldLog])] {
-        let holder = repair.holder
-        var found = try await holder.logs(of: origin, spares: purpose == .handOver(spares: true))
-        if !purpose.isHandOver, !candidates.alive.contains(where: { $0.name == origin }) {
-            found += try await holder.logs(of: origin, spares: true)
-        }
-        return found
-    }
-
     /// Returns the logs to send to each node, and how many will still have too few holders.
     private mutating func plan(
         _ logs: ArraySlice<HeldLog>,
@@ -138,7 +120,7 @@ struct RepairPass {
             var decision = decide(tenants[log.job])
             // Most of a node's own logs are empty, and sending one costs less than a lookup.
             let isOwnAndEmpty = origin == repair.holder.name && log.length.end == 0
-            if !purpose.isHandOver, !decision.targets.isEmpty, !isOwnAndEmpty {
+            if purpose != .handOver, !decision.targets.isEmpty, !isOwnAndEmpty {
                 guard let record = try await repair.store.anyRun(log.run) else {
                     try await repair.holder.copies?.sink.setOrigin(nil, of: [log.run])
                     continue

@@ -113,3 +113,50 @@ def test_a_log_on_a_dead_node_blames_no_log_store() -> None:
         cluster.testnet("kill", "n1")
         cluster.rota("run", "logs", "short", codes=range(1, 10))
         assert "is on n1, which does not respond" in cluster.notes and "log store" not in cluster.notes
+
+
+@pytest.mark.parametrize("store", ["sqlite", "postgres"])
+def test_successes_do_not_displace_the_logs_of_failures(store: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ROTA_TEST_TIMINGS", "retention=1s")
+    with Cluster(store, nodes=2) as cluster:
+        stop(cluster, "n2")
+        if store == "postgres":
+            stop(cluster, "n1")
+            cluster.add_flags("n1", "--log-store", (cluster.folder / "store.url").read_text().strip())
+            cluster.testnet("start", "n1")
+        cluster.add({"remind": {"timers": {}, "keep": {"runs": 3}, "shell": 'echo "$ROTA_TIMER"; test "${ROTA_TIMER%-*}" = good'}})
+
+        def run(keys: list[str], state: str) -> list[str]:
+            cluster.ask("POST", "jobs/remind/timers:batch", {"items": [{"key": key, "in": "0s"} for key in keys]})
+            eventually(lambda: all(cluster.ask("GET", f"jobs/remind/timers/{key}")["state"] == state for key in keys))
+            return [cluster.ask("GET", f"jobs/remind/timers/{key}")["run"] for key in keys]
+
+        def check_failures() -> None:
+            assert [cluster.rota("run", "logs", each).split()[0] for each in failed] == ["bad-1", "bad-2"]
+
+        failed = run(["bad-1", "bad-2"], "failed")
+        oldest = run(["good-0"], "done")[0]
+        run([f"good-{number}" for number in range(1, 9)], "done")
+        eventually(lambda: "good-0" not in cluster.rota("run", "logs", oldest, codes=range(9)), what="retention is applied")
+        check_failures()
+
+        if store == "sqlite":
+            cluster.testnet("start", "n2")
+            await_nodes(cluster, "n1", "n2")
+            stop(cluster, "n1")
+            check_failures()
+            with closing(sqlite3.connect(cluster.folder / "n2/copies.db")) as file:
+                assert {each for (each,) in file.execute("SELECT run FROM log WHERE has_failed")} == set(failed)
+
+
+def test_a_neighbour_learns_which_runs_failed() -> None:
+    """A short log is copied in a batch, and a long one by pages."""
+    with Cluster(nodes=2) as cluster:
+        commands = {f"{size}-{code}": f"seq {LINES[size]}; exit {code}" for size in ("short", "long") for code in (0, 1)}
+        cluster.add({job: {"shell": command, "where": {"nodes": ["n1"]}} for job, command in commands.items()})
+        for job in commands:
+            cluster.rota("job", "run", job, "--wait", codes=range(9))
+        runs = {run["id"]: run["state"] == "failed" for run in cluster.all("runs")}
+        eventually(lambda: copies(cluster, "n2") == runs.keys())
+        with closing(sqlite3.connect(cluster.folder / "n2/copies.db")) as file:
+            assert dict(file.execute("SELECT run, has_failed FROM log")) == runs
