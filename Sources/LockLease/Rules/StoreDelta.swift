@@ -63,15 +63,25 @@ package struct StoreDelta: Equatable {
     /// Whether the call changed nothing at all, so that nothing need be written.
     package var isEmpty: Bool { !counters.isChanged }
 
-    /// The change in the number of timers in each state; `before` is the delta's original slice.
-    package func timerCounts(from before: StoreModel) -> [(state: TimerState, change: Int64)] {
+    /// The change in the number of timers, by job and state, in that order.
+    ///
+    /// `before` is the delta's original slice.
+    package func timerCounts(
+        from before: StoreModel
+    ) -> [(job: UID, state: TimerState, change: Int64)] {
         // Codes are counted, because hashing a state would hash its name.
-        var counts = [Int64](repeating: 0, count: TimerState.allCases.count)
-        for entry in timers.put { counts[Int(entry.value.state.code)] += 1 }
-        for id in timers.put.map(\.key) + timers.removed {
-            if let state = before.timers[id]?.state { counts[Int(state.code)] -= 1 }
+        let zeros = [Int64](repeating: 0, count: TimerState.allCases.count)
+        var counts: [UID: [Int64]] = [:]
+        for entry in timers.put {
+            counts[entry.key.job, default: zeros][Int(entry.value.state.code)] += 1
         }
-        return TimerState.allCases.map { ($0, counts[Int($0.code)]) }.filter { $1 != 0 }
+        for id in timers.put.map(\.key) + timers.removed {
+            guard let state = before.timers[id]?.state else { continue }
+            counts[id.job, default: zeros][Int(state.code)] -= 1
+        }
+        return counts.sorted { $0.key < $1.key }.flatMap { job, changes in
+            TimerState.allCases.map { (job, $0, changes[Int($0.code)]) }.filter { $2 != 0 }
+        }
     }
 
     private static func skips(

@@ -39,11 +39,16 @@ extension StoreModel {
     mutating func admit(_ count: Int, of tenant: String) -> Bool {
         guard count > 0, let remaining = remainingQuota(of: tenant) else { return true }
         guard count <= remaining else { return false }
+        countStarts(count, of: tenant)
+        runningByTenant[tenant]? += count
+        return true
+    }
+
+    /// Counts `count` starts against the hourly quota of `tenant`.
+    mutating func countStarts(_ count: Int, of tenant: String) {
         var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
         starts.add(count)
         ledger[StartWindow.key(tenant)] = starts.bytes
-        runningByTenant[tenant]? += count
-        return true
     }
 
     func runQuota(of tenant: String) -> RunQuota? {

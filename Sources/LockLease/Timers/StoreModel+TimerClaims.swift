@@ -54,10 +54,10 @@ extension StoreModel {
         call.outcome.blocker = admission.blocker
         func nextClaimableTime() -> Instant? {
             let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
-            return (left + timerFacts.ahead).map(claim.claimableTime).min()
+            return (left + timerFacts.ahead[job.uid, default: []]).map(claim.claimableTime).min()
         }
         // If a limit was reached, more timers may be due than were loaded.
-        let isLimited = due.count == claim.limit || timerFacts.isCut
+        let isLimited = due.count == claim.limit || timerFacts.cutJobs.contains(job.uid)
         let next = !due.isEmpty && isLimited ? now : nextClaimableTime()
         call.outcome.next =
             admission.retry

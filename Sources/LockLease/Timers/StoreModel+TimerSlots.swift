@@ -94,7 +94,7 @@ extension StoreModel {
             }
         }
         guard admission.count > 0 else { return admission }
-        _ = admit(admission.count, of: tenant)
+        if runQuota(of: tenant) != nil { countStarts(admission.count, of: tenant) }
         for key in admission.usageKeys { add(admission.count, to: key) }
         return admission
     }

@@ -9,12 +9,12 @@ package import Vocabulary
 package struct TimerFacts {
     /// A store counter from which fencing tokens are derived; it grows between claims of a timer.
     package var number: Int64?
-    /// The due times and key hashes of waiting timers whose records were not loaded for a claim.
+    /// The due times and key hashes of each job's waiting timers that were not loaded for a claim.
     ///
     /// They only serve to tell the node when to claim again, so the earliest ones are enough.
-    package var ahead: [TimerPosition] = []
-    /// Whether loading ended at the size limit, so that more timers may be due.
-    var isCut = false
+    package var ahead: [UID: [TimerPosition]] = [:]
+    /// The jobs for which loading ended at the size limit, so that more timers may be due.
+    var cutJobs: Set<UID> = []
 }
 
 /// When an operator last accepted a store that had lost recent writes, which began a new epoch.

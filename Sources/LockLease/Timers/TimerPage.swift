@@ -150,7 +150,7 @@ extension StoreModel {
     /// - Throws: ``TimerOrder/needsSplitting`` if timers that the order names may be missing.
     package mutating func add(_ page: TimerPage, for order: TimerOrder) throws(StoreError) {
         if page.isCut, order.isDivisible { throw TimerOrder.needsSplitting }
-        timerFacts.isCut = page.isCut
+        if page.isCut { timerFacts.cutJobs.insert(order.job) }
         timers.reserveCapacity(timers.count + page.timers.count)
         for timer in page.timers { add(timer) }
     }

@@ -5,6 +5,7 @@
 
 package import LockLease
 internal import Postgres
+internal import Synchronization
 internal import Vocabulary
 
 extension PostgresLeaseStore {
@@ -21,7 +22,11 @@ extension PostgresLeaseStore {
             }
         return try await order.inParts(posting: writes) { part, writes throws(StoreError) in
             try await inTimerLane(for: kind, width: width) { lane throws(StoreError) in
-                try await lane.execute(part, posting: writes)
+                guard writes.isEmpty, part.canShareTransaction else {
+                    return try await lane.execute(part, posting: writes)
+                }
+                let ticket = lane.waitingOrders.withLock { $0.add(part) }
+                return try await lane.execute(part, queuedAs: ticket)
             }
         }
     }
@@ -50,22 +55,65 @@ extension PostgresLeaseStore {
         return summary
     }
 
+    /// Executes `order` together with the orders waiting behind it, unless an earlier one has.
+    ///
+    /// If a shared transaction fails without committing, each of its orders is tried alone, so that
+    /// one job's trouble fails no other.
+    func execute(
+        _ order: TimerOrder,
+        queuedAs ticket: TimerOrderQueue.Ticket
+    ) throws(StoreError) -> TimerOutcome {
+        let (tenants, large) = (limitedTimers, jobsWithLargeTimers)
+        let batch = waitingOrders.withLock { queue in
+            queue.takeBatch(with: ticket) {
+                tenants[$0] == tenants[$1] && !large.contains($0) && !large.contains($1)
+            }
+        }
+        if batch.count > 1 {
+            do throws(StoreError) {
+                let outcomes = try execute(batch.map(\.order), until: client.deadline())
+                waitingOrders.withLock { $0.settle(batch, as: outcomes.map { .success($0) }) }
+            } catch {
+                if case .unknown = error {
+                    waitingOrders.withLock {
+                        $0.settle(batch, as: batch.map { _ in .failure(error) })
+                    }
+                }
+            }
+        }
+        guard let result = waitingOrders.withLock({ $0.takeResult(of: ticket) }) else {
+            return try execute(order, posting: [])
+        }
+        return try result.get()
+    }
+
     private func execute(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
         let deadline = client.deadline()
         if writes.isEmpty, let outcome = try createTimers(order, until: deadline) { return outcome }
-        let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
+        return try execute([order], posting: writes, until: deadline)[0]
+    }
+
+    /// Executes one order, or a batch of ``TimerOrderQueue``, in one transaction.
+    private func execute(
+        _ orders: [TimerOrder],
+        posting writes: [LedgerWrite] = [],
+        until deadline: Connection.Deadline
+    ) throws(StoreError) -> [TimerOutcome] {
+        let first = orders[0]
+        let counter = first.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
         var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
-            try model.execute(order, at: now)
+            try orders.map { order throws(StoreError) in try model.execute(order, at: now) }
         }
-        switch order.action {
+        call.isBatch = orders.count > 1
+        switch first.action {
         // Take the tenant's lock up front if the job needed it last time, which saves a retry.
-        case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
+        case .claim, .finish: call.tenants = limitedTimers[first.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
-        return try write(call, until: deadline) { _ in try load(for: order) }
+        return try write(call, until: deadline) { _ in try load(for: orders) }
     }
 
     /// Returns the statement that keeps two members from storing a request under both its keys.
@@ -84,9 +132,9 @@ extension PostgresLeaseStore {
         return Step(sql, [lockSpace, .text(order.job), .integers(stripes)])
     }
 
-    /// Loads the data for `order` in one round trip, plus one for a claim under a quota.
-    private func load(for order: TimerOrder) throws -> Slice {
-        let jobs = Parameter.texts([order.job])
+    /// Loads the data for `orders` in one round trip, plus one for claims under a quota.
+    private func load(for orders: [TimerOrder]) throws -> Slice {
+        let jobs = Parameter.texts(orders.map(\.job))
         var reads: [SliceRead] = [
             .begin,
             .plain(sharedListLock),
@@ -94,37 +142,70 @@ extension PostgresLeaseStore {
             .ledger([HistoryAcceptance.key]),
             .plain(Step(Self.limitedTenants, [jobs])),
         ]
-        if let locks = aliasLocks(for: order) { reads.append(.plain(locks)) }
-        reads += [
-            SliceRead(step: TimerStatements.lock(for: order, clock: clock)) { slice, rows in
-                let page = try rows.timerPage()
-                try slice.model.add(page, for: order)
-                let locations = rows.map { $0.text(4) }
-                slice.timerRows.reserveCapacity(locations.count)
-                for (timer, location) in zip(page.timers, locations) {
-                    slice.timerRows[timer.id] = location
-                }
-            },
-            clockRead,
-        ]
-        if let claim = order.claim {
+        reads += orders.compactMap(aliasLocks).map(SliceRead.plain)
+        reads += lockTimers(of: orders)
+        reads.append(clockRead)
+        let session = orders[0].claim?.session
+        if let session {
             let fence = SliceRead(step: Step("SELECT nextval('timer_fence')")) {
                 $0.model.timerFacts.number = $1.first?.integer(0)
             }
-            reads += [.sessions(where: "id=$1", [.integer(claim.session)]), fence]
-            reads += TimerStatements.probes(of: claim, order.job, clock: clock).map { probe in
-                SliceRead(step: probe) { $0.model.timerFacts.ahead += try $1.timerPositions() }
-            }
+            reads += [.sessions(where: "id=$1", [.integer(session)]), fence]
+            reads += orders.flatMap(findNextTimers)
         }
         var slice = Slice(settings: settings)
         let requestedAt = ContinuousClock.now
         let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
-        keepAsBasis(slice, for: order, requestedAt: requestedAt)
-        let job = slice.model.jobs[order.job]?.cursor
-        limitedTimers[order.job] =
-            limited.isEmpty && job?.isInPool != true ? nil : job?.name.tenant
-        if order.claim != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice) }
+        keepAsBasis(slice, for: orders[0], requestedAt: requestedAt)
+        let large = Set(slice.model.timers.values.lazy.filter(\.isLarge).map(\.id.job))
+        for uid in orders.map(\.job) {
+            limitedTimers[uid] = slice.model.jobs[uid].flatMap { job in
+                let tenant = job.cursor.name.tenant
+                return job.cursor.isInPool || limited.contains(tenant) ? tenant : nil
+            }
+            jobsWithLargeTimers.remove(uid)
+        }
+        jobsWithLargeTimers.formUnion(large)
+        if orders.count > 1, !large.isEmpty { throw TimerOrder.needsSplitting }
+        if session != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice) }
         return slice
+    }
+
+    /// Reads and locks the timers of `orders`, which divide the bytes that one order may read.
+    ///
+    /// All transactions lock jobs' timers in the order of the jobs, so that none can deadlock.
+    private func lockTimers(of orders: [TimerOrder]) -> [SliceRead] {
+        guard orders.count > 1 else {
+            return orders.map { lockTimers(of: $0, bytes: $0.readBytes) }
+        }
+        let total = max(1, orders.reduce(0) { $0 + $1.timerCount })
+        return orders.sorted { $0.job < $1.job }.map {
+            lockTimers(of: $0, bytes: $0.readBytes / total * $0.timerCount)
+        }
+    }
+
+    /// Reads and locks the timers that `order` depends on, up to about `bytes` of them.
+    private func lockTimers(of order: TimerOrder, bytes: Int) -> SliceRead {
+        let step = TimerStatements.lock(for: order, bytes: bytes, clock: clock)
+        return SliceRead(step: step) { slice, rows in
+            let page = try rows.timerPage()
+            try slice.model.add(page, for: order)
+            let locations = rows.map { $0.text(4) }
+            slice.timerRows.reserveCapacity(slice.timerRows.count + locations.count)
+            for (timer, location) in zip(page.timers, locations) {
+                slice.timerRows[timer.id] = location
+            }
+        }
+    }
+
+    /// Reads when the next timers become due after those that a claim can win.
+    private func findNextTimers(after order: TimerOrder) -> [SliceRead] {
+        guard let claim = order.claim else { return [] }
+        return TimerStatements.probes(of: claim, order.job, clock: clock).map { probe in
+            SliceRead(step: probe) {
+                $0.model.timerFacts.ahead[order.job, default: []] += try $1.timerPositions()
+            }
+        }
     }
 }
 

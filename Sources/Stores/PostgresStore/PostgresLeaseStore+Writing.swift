@@ -14,6 +14,8 @@ struct WriteCall<Output> {
     var items: [ClaimItem] = []
     /// The tenants whose flows (chains, shards and pools) the call is known to need locked.
     var tenants: Set<String> = []
+    /// Whether the call combines several callers' orders, and so must not lock several tenants.
+    var isBatch = false
     /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
     /// Applies the call to the model of a slice, the in-memory copy of the rows that it read.
@@ -83,6 +85,7 @@ extension PostgresLeaseStore {
                 if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
                     return try commitIfNeeded(decision, call, slice, lockMode)
                 }
+                if call.isBatch, slice.model.tenants.count > 1 { throw TimerOrder.needsSplitting }
                 // Retry, taking these tenants' flow locks before any other lock.
                 client.rollBack()
                 locked.formUnion(slice.model.tenants)

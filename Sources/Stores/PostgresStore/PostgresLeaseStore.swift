@@ -45,7 +45,11 @@ package actor PostgresLeaseStore: LeaseStore {
     ///
     /// The next claim or finish of its timers takes that tenant's lock at once, saving a retry.
     var limitedTimers: [UID: String] = [:]
+    /// The jobs whose last read found a large timer, and whose orders therefore share no commit.
+    var jobsWithLargeTimers: Set<UID> = []
     var newTimerBases: [UID: NewTimerBasis] = [:]
+    /// The claims and ends of timers that are waiting for this lane.
+    nonisolated let waitingOrders = Mutex(TimerOrderQueue())
 
     /// Creates a store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///

@@ -83,7 +83,7 @@ enum TimerStatements {
     }
 
     /// Reads and locks the timers that `order` depends on; a claim skips those locked by others.
-    static func lock(for order: TimerOrder, clock: Parameter) -> Step {
+    static func lock(for order: TimerOrder, bytes: Int, clock: Parameter) -> Step {
         switch order.action {
         case .claim(let claim):
             bounded(
@@ -98,21 +98,21 @@ enum TimerStatements {
                     .integer(claim.takeoverDelay.milliseconds), .integer(max(0, claim.limit)),
                 ],
                 by: "at, mark",
-                bytes: order.readBytes
+                bytes: bytes
             )
         case .purge(let state, _, let limit):
             bounded(
                 page + " FOR UPDATE SKIP LOCKED",
                 values(order.job, state, after: nil, limit: limit),
                 by: "at, mark",
-                bytes: order.readBytes
+                bytes: bytes
             )
         case .change, .finish, .kill, .restore:
             bounded(
                 "\(select) WHERE mark=ANY($1) AND job||''=$2 ORDER BY mark, job, key FOR UPDATE",
                 [.integers(order.ids.map(\.keyHash.rawValue)), .text(order.job)],
                 by: "mark, job, key",
-                bytes: order.readBytes,
+                bytes: bytes,
                 countingOnlyLarge: order.countsOnlyLargeTimers
             )
         }
@@ -167,8 +167,8 @@ extension StoreDelta {
     /// SQL that updates counts in about one row per connection; a single row would serialize
     /// commits.
     private static let count = """
-        INSERT INTO timer_count(job, stripe, state, count)
-        SELECT $1, pg_backend_pid() % 32, * FROM unnest($2::int8[], $3::int8[])
+        INSERT INTO timer_count(stripe, job, state, count)
+        SELECT pg_backend_pid() % 32, * FROM unnest($1::text[], $2::int8[], $3::int8[])
         ON CONFLICT (job, state, stripe) DO UPDATE SET count=timer_count.count+excluded.count
         """
     private static let deleteCounts = """
@@ -191,9 +191,9 @@ extension StoreDelta {
         ]
     }
 
-    /// The statements that write the delta's timers, which all belong to one job.
+    /// The statements that write the delta's timers; those added or removed belong to one job.
     func timerSteps(from slice: Slice) -> [Step] {
-        guard let job = (timers.put.first?.key ?? timers.removed.first)?.job else { return [] }
+        guard !timers.put.isEmpty || !timers.removed.isEmpty else { return [] }
         var steps: [Step] = []
         let before = slice.model
         var (changed, added, locations) = ([TimerRecord](), [TimerRecord](), [String?]())
@@ -209,11 +209,11 @@ extension StoreDelta {
         if !changed.isEmpty {
             steps.append(Step(Self.updateTimers, [.texts(locations)] + Self.contents(of: changed)))
         }
-        if !added.isEmpty {
+        if let job = added.first?.id.job {
             steps.append(Step(Self.insertTimers, Self.parameters(for: added, of: job)))
         }
         let gone = timers.removed
-        if !gone.isEmpty {
+        if let job = gone.first?.job {
             let sql = "DELETE FROM timer WHERE mark=ANY($1) AND job||''=$2 AND key||''=ANY($3)"
             let hashes = Parameter.integers(gone.map(\.keyHash.rawValue))
             steps.append(Step(sql, [hashes, .text(job), .texts(gone.map(\.key.text))]))
@@ -221,11 +221,12 @@ extension StoreDelta {
         let counts = timerCounts(from: before)
         if !counts.isEmpty {
             let columns: [Parameter] = [
-                .integers(counts.map(\.state.code)), .integers(counts.map(\.change)),
+                .texts(counts.map(\.job.text)), .integers(counts.map(\.state.code)),
+                .integers(counts.map(\.change)),
             ]
-            steps.append(Step(Self.count, [.text(job)] + columns))
+            steps.append(Step(Self.count, columns))
         }
-        if !gone.isEmpty, before.jobs[job]?.cursor.isDeleted != false {
+        if let job = gone.first?.job, before.jobs[job]?.cursor.isDeleted != false {
             steps.append(Step(Self.deleteCounts, [.text(job)]))
         }
         return steps

@@ -84,7 +84,7 @@ extension StoreFile {
             try load(session: claim.session, into: &model)
             try loadQuotas(into: &model)
             found = try due(for: claim, of: order.job, at: now, &remaining)
-            model.timerFacts.ahead = try upcomingTimers(of: claim, order.job, at: now)
+            model.timerFacts.ahead[order.job] = try upcomingTimers(of: claim, order.job, at: now)
             model.timerFacts.number = try meta().writes
         }
         try model.add(TimerPage(found, isCut: remaining <= 0), for: order)
@@ -207,7 +207,7 @@ extension StoreFile {
                 timer.id.values + [.blob(timer.bytes)]
             )
         }
-        for (state, change) in delta.timerCounts(from: before) {
+        for (job, state, change) in delta.timerCounts(from: before) {
             try run(
                 "INSERT INTO timer_count VALUES(?, ?, ?) ON CONFLICT DO UPDATE SET "
                     + "count=count+excluded.count",

@@ -114,7 +114,9 @@ extension EtcdLeaseStore {
                 // Any lane may have a timer just past the page.
                 ahead += (0..<TimerLanes.count).map { (end, TimerHash(Int64($0))) }
             }
-            slice.model.timerFacts.ahead = ahead.map { TimerPosition(at: $0, keyHash: $1) }
+            slice.model.timerFacts.ahead[order.job] = ahead.map {
+                TimerPosition(at: $0, keyHash: $1)
+            }
             slice.model.timerFacts.number = reading.revision
         } else if case .purge = order.action {
             ids = try queueEntries(responses[3], of: order.job).fitting(
