@@ -34,8 +34,8 @@ extension DispatchMachine {
     }
 
     /// The apps for which this node would claim a run or a timer now, if it had a free worker.
-    func awaitedApps(at now: Moment) -> Set<AppName> {
-        let due = timers.queues.due(at: timers.queues.clock(at: now))
-        return scheduler.awaitedApps.union(due.compactMap(scheduler.workerRequirement).map(\.app))
+    var awaitedApps: Set<AppName> {
+        let due = scheduler.hasTimers ? timers.queues.dueJobs.groups : []
+        return scheduler.awaitedApps.union(due.compactMap(\.self))
     }
 }

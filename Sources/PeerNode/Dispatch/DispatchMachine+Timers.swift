@@ -96,7 +96,7 @@ extension DispatchMachine {
             return []
         case .recorded(let job, let runs):
             slowCalls.markRecorded(runs, of: job)
-            timers.queues.release(job)
+            timers.queues.release(job, runs: runs.count)
             return []
         case .claimed(let job, let outcome, let definition):
             return start(outcome, of: job, definition, at: now)
@@ -135,12 +135,16 @@ extension DispatchMachine {
             actions.append(.timers(.readSummary))
         }
         let clock = timers.queues.clock(at: now)
-        actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
+        timers.queues.advance(to: clock) { scheduler.workerRequirement(of: $0)?.app }
+        var wake = timers.queues.dueJobs.nextTime
+        var claims: [Action] = []
+        for app in timers.queues.dueJobs.groups {
+            claims += claimTimers(of: app, by: session, wake: &wake, at: now)
+        }
+        if !claims.isEmpty { actions += claims + schedule(.slots(free: freeSlots), at: now) }
         let times = [
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
-            timers.queues.wake(after: clock).map {
-                now.monotonic + clock.duration(to: $0)
-            },
+            wake.map { now.monotonic + clock.duration(to: $0) },
         ]
         if let time = times.compactMap(\.self).min(),
             timers.alarm.map({ time < $0 || $0 <= now.monotonic }) ?? true
@@ -151,33 +155,42 @@ extension DispatchMachine {
         return actions
     }
 
-    /// Claims the due timers of `jobs`, dividing the free slots evenly among the jobs.
+    /// Divides the free slots of an app's workers, or of this node, evenly among their due jobs.
+    ///
+    /// It lowers `wake` to the deadline of any claim that it puts off.
     private mutating func claimTimers(
-        _ jobs: [UID],
+        of app: AppName?,
         by session: SessionID,
+        wake: inout Instant?,
         at now: Moment
     ) -> [Action] {
-        guard !jobs.isEmpty else { return [] }
-        let running = timers.runs.keys.count {
-            !workerRuns.contains($0) && !slowCalls.open.contains($0)
-        }
-        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
-        var nodeCapacity = min(share, scheduler.spareSlots)
-        let needs = jobs.map(scheduler.workerRequirement)
-        // The jobs of an app share its workers' slots, and all other jobs share the node's.
-        var competitors = Dictionary(needs.map { ($0?.app, 1) }, uniquingKeysWith: +)
+        var nodeCapacity = app == nil ? freeTimerSlots : 0
         var actions: [Action] = []
-        for (job, need) in zip(jobs, needs) {
-            defer { competitors[need?.app]? -= 1 }
+        // A job leaves its group when it is claimed, so only those that are passed over stay.
+        var passed = 0
+        while app != nil || nodeCapacity > 0,
+            let job = timers.queues.dueJobs.job(at: passed, in: app)
+        {
+            let need = scheduler.workerRequirement(of: job)
+            // If an edit has moved the job to another group, the next summary puts it there.
+            guard need?.app == app else {
+                timers.queues.forget(job)
+                continue
+            }
             let capacity =
                 need.map(scheduler.spareSlots(for:))
                 ?? nodeCapacity - slowCalls.unrecordedCount(of: job)
-            guard capacity > 0, !awaitsBatch(of: job, free: capacity, at: now) else { continue }
+            let deadline = capacity > 0 ? batchDeadline(of: job, free: capacity, at: now) : nil
+            guard capacity > 0, deadline == nil else {
+                if let deadline { wake = min(deadline, wake ?? deadline) }
+                passed += 1
+                continue
+            }
             guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = max(1, capacity / competitors[need?.app, default: 1])
+            let limit = max(1, capacity / (timers.queues.dueJobs.count(in: app) - passed))
             let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
             var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes
@@ -186,16 +199,26 @@ extension DispatchMachine {
             if need == nil { nodeCapacity -= claim.limit } else { limitWorkerRuns() }
             actions.append(.timers(.claim(job, claim)))
         }
-        return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
+        return actions
     }
 
-    /// Whether a job with a backlog waits until it can claim as many timers as it still runs.
+    /// How many more of this node's own slots timers may take.
+    private var freeTimerSlots: Int {
+        let running = timers.runs.keys.count {
+            !workerRuns.contains($0) && !slowCalls.open.contains($0)
+        }
+        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
+        return min(share, scheduler.spareSlots)
+    }
+
+    /// Until when a job with a backlog waits to claim as many timers as it still runs, if it does.
     ///
     /// One half of its slots is then refilled while the other works. Claiming each slot as it
     /// becomes free would cost a transaction for every few timers.
-    private func awaitsBatch(of job: UID, free: Int, at now: Moment) -> Bool {
-        timers.queues.mayAwaitBatch(of: job, free: free, at: now)
-            && free < timers.runs.values.count { $0 == job }
+    private func batchDeadline(of job: UID, free: Int, at now: Moment) -> Instant? {
+        timers.queues.batchDeadline(of: job, free: free, at: now).flatMap { deadline in
+            free < timers.runs.values.count { $0 == job } ? deadline : nil
+        }
     }
 
     /// Whether a claim without a response may have won timers, which only this node can return.

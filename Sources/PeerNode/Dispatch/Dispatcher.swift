@@ -103,9 +103,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     var workerPlacement: WorkerPlacement { machine.scheduler.workerPlacement }
 
     /// The apps whose due work waits for a worker at this node.
-    var awaitedApps: Set<AppName> {
-        machine.awaitedApps(at: Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic))
-    }
+    var awaitedApps: Set<AppName> { machine.awaitedApps }
 
     func updateRunner(isOutdated: Bool) {
         if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }

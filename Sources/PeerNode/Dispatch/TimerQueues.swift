@@ -46,6 +46,8 @@ struct TimerQueues: Sendable {
             return max(next, hold?.until ?? next)
         }
 
+        var isBlocked: Bool { sent == nil && (hold?.blocker == .quota || hold?.blocker == .pool) }
+
         /// Whether the queue is held back by the quota or the pool of `freed`.
         func isWaiting(for freed: CapacityScope) -> Bool {
             hold?.blocker == .quota && scope?.tenant == freed.tenant
@@ -64,22 +66,37 @@ struct TimerQueues: Sendable {
     private static let lanelessStealDelay = Duration.seconds(1)
     private static let pauseAfterFailure = Duration.milliseconds(200)
 
+    /// Changes that affect the three indexes below go through the subscript, which updates them.
     private var queues: [UID: Queue] = [:]
+    private(set) var dueJobs = DueTimerJobs()
+    /// The slots that each claim in flight reserves.
+    private var claims: [UID: (limit: Int, worker: WorkerRequirement?)] = [:]
+    /// The jobs that are waiting for room in a pool or a quota.
+    private var blocked: Set<UID> = []
+    /// The scope of each job with runs whose ends are not yet recorded, and their number.
+    private var unrecorded: [UID: (scope: CapacityScope, runs: Int)] = [:]
     private var clockSample: (clock: Instant, at: MonotonicInstant)?
     private var turn = 0
 
-    var isClaiming: Bool { queues.values.contains { $0.sent != nil } }
+    private subscript(job: UID) -> Queue? {
+        get { queues[job] }
+        set {
+            queues[job] = newValue
+            dueJobs.set(job, dueAt: newValue?.wake, turn: newValue?.lastServedTurn ?? 0)
+            claims[job] = newValue?.sent.map { ($0.claim.limit, newValue?.worker) }
+            if newValue?.isBlocked == true { blocked.insert(job) } else { blocked.remove(job) }
+        }
+    }
+
+    var isClaiming: Bool { !claims.isEmpty }
 
     /// The node's slots that claims under way may need.
-    var reserved: Int {
-        queues.values.reduce(0) { $0 + ($1.worker == nil ? $1.sent?.claim.limit ?? 0 : 0) }
-    }
+    var reserved: Int { claims.values.reduce(0) { $0 + ($1.worker == nil ? $1.limit : 0) } }
 
     /// The workers' slots that claims under way may need.
     var reservedInWorkers: [WorkerRequirement: Int] {
-        queues.values.reduce(into: [:]) { counts, queue in
-            guard let worker = queue.worker, let sent = queue.sent else { return }
-            counts[worker, default: 0] += sent.claim.limit
+        claims.values.reduce(into: [:]) { counts, claim in
+            if let worker = claim.worker { counts[worker, default: 0] += claim.limit }
         }
     }
 
@@ -111,10 +128,10 @@ struct TimerQueues: Sendable {
         guard oldest <= limit else { return }
         planClaim(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
-        queues[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
+        self[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
         // Skipped timers may have stopped waiting for their build. Finish the current pass first.
         if case .build? = queues[job]?.hold?.blocker { return }
-        queues[job]?.skipped = nil
+        self[job]?.skipped = nil
     }
 
     /// Plans a claim for timers that another member has announced, slightly later if they are
@@ -125,39 +142,28 @@ struct TimerQueues: Sendable {
         planClaim(hint.job, at: isOthers ? hint.at + Self.stealDelay : hint.at)
     }
 
-    /// Wakes the jobs that wait for the pool or quota in which a run of `job` has just ended.
-    mutating func release(_ job: UID) {
-        guard let freed = queues[job]?.scope else { return }
-        for (other, queue) in queues {
-            if queue.sent != nil {
-                queues[other]?.freedMeanwhile.insert(freed)
-            } else if queue.isWaiting(for: freed) {
-                queues[other]?.claimAtOnce()
-            }
+    /// Wakes the jobs that wait for the pool or quota in which `runs` of `job` have just ended.
+    mutating func release(_ job: UID, runs: Int) {
+        let known = unrecorded.removeValue(forKey: job)
+        if let known, known.runs > runs { unrecorded[job] = (known.scope, known.runs - runs) }
+        guard let freed = known?.scope ?? queues[job]?.scope else { return }
+        for other in claims.keys { queues[other]?.freedMeanwhile.insert(freed) }
+        for other in blocked where queues[other]?.isWaiting(for: freed) == true {
+            self[other]?.claimAtOnce()
         }
     }
 
-    /// Returns the jobs whose timers should be claimed now, the least recently served first.
-    func due(at clock: Instant) -> [UID] {
-        // A queue is large, so only what decides the order is copied and sorted.
-        queues.compactMap { job, queue in
-            queue.wake.map { $0 <= clock } == true ? (queue.lastServedTurn, job) : nil
-        }
-        .sorted(by: <).map(\.1)
+    /// Brings ``dueJobs`` up to `clock`; `app` returns the app in whose workers a job runs.
+    mutating func advance(to clock: Instant, app: (UID) -> AppName?) {
+        dueJobs.advance(to: clock, group: app)
     }
 
-    /// Returns the earliest time after `clock` at which a job becomes due.
-    func wake(after clock: Instant) -> Instant? {
-        let times = queues.values.compactMap(\.wake) + queues.values.compactMap(\.batchDeadline)
-        return times.filter { $0 > clock }.min()
-    }
-
-    /// Whether a claim for only `free` timers may still be put off to make it larger.
+    /// Returns until when a claim for only `free` timers may be put off to make it larger.
     ///
     /// One as large as the last never waits, so that a job's slow runs do not delay its quick ones.
-    func mayAwaitBatch(of job: UID, free: Int, at now: Moment) -> Bool {
-        guard let queue = queues[job], let deadline = queue.batchDeadline else { return false }
-        return free < queue.lastGrantCount && clock(at: now) < deadline
+    func batchDeadline(of job: UID, free: Int, at now: Moment) -> Instant? {
+        guard let queue = queues[job], let deadline = queue.batchDeadline else { return nil }
+        return free < queue.lastGrantCount && clock(at: now) < deadline ? deadline : nil
     }
 
     /// Completes `draft` from the state of the job's queue, and records it as in flight.
@@ -181,7 +187,7 @@ struct TimerQueues: Sendable {
         queue.worker = worker
         queue.sent = (claim, now.monotonic)
         queue.freedMeanwhile = []
-        queues[job] = queue
+        self[job] = queue
         return claim
     }
 
@@ -191,7 +197,10 @@ struct TimerQueues: Sendable {
         guard var queue = queues[job], let sent = queue.sent else { return }
         recordClock(outcome.clock, requestedAt: sent.at)
         turn += 1
-        if !outcome.grants.isEmpty { queue.lastServedTurn = turn }
+        if !outcome.grants.isEmpty {
+            queue.lastServedTurn = turn
+            unrecorded[job] = (scope, (unrecorded[job]?.runs ?? 0) + outcome.grants.count)
+        }
         queue.scope = scope
         queue.sent = nil
         queue.hold = nil
@@ -212,21 +221,20 @@ struct TimerQueues: Sendable {
         let revisit = queue.skipped.map { _ in outcome.clock + Self.stealDelay }
         queue.next = [queue.next, next, revisit].compactMap(\.self).min()
         if queue.freedMeanwhile.contains(where: queue.isWaiting) { queue.claimAtOnce() }
-        queues[job] = queue.next == nil ? nil : queue
+        self[job] = queue.next == nil ? nil : queue
     }
 
     mutating func recordFailure(_ job: UID, at now: Moment) {
         let again = clock(at: now) + Self.pauseAfterFailure
-        queues[job]?.sent = nil
-        queues[job]?.hold = (nil, again)
-        queues[job]?.next = again
+        self[job]?.sent = nil
+        self[job]?.hold = (nil, again)
+        self[job]?.next = again
     }
 
     /// Drops the queue of `job`; the next summary restores it if needed.
-    mutating func forget(_ job: UID) { queues[job] = nil }
+    mutating func forget(_ job: UID) { self[job] = nil }
 
     private mutating func planClaim(_ job: UID, at time: Instant) {
-        let known = queues[job]?.next
-        queues[job, default: Queue()].next = min(time, known ?? time)
+        self[job] = modified(queues[job] ?? Queue()) { $0.next = min(time, $0.next ?? time) }
     }
 }

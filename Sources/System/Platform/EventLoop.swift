@@ -239,16 +239,3 @@ package final class EventLoop: SerialExecutor, Sendable {
         _ = unsafe timerfd_settime(alarm, Int32(TFD_TIMER_ABSTIME), &setting, nil)
     }
 }
-
-extension Array {
-    /// The first index whose element satisfies `belongsAfter`, in an array sorted by it.
-    fileprivate func partitioningIndex(where belongsAfter: (Element) -> Bool) -> Int {
-        var low = startIndex
-        var high = endIndex
-        while low < high {
-            let middle = (low + high) / 2
-            if belongsAfter(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
-    }
-}

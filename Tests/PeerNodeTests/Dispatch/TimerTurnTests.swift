@@ -18,7 +18,7 @@ import Vocabulary
     private mutating func claim(
         _ job: UID,
         wins: Bool = false,
-        heldBy obstacle: TimerOutcome.Blocker,
+        heldBy obstacle: TimerOutcome.Blocker?,
         in places: TimerQueues.CapacityScope = .init(tenant: "shop", pool: "db"),
         meanwhile released: UID? = nil
     ) {
@@ -29,7 +29,7 @@ import Vocabulary
             limit: 9
         )
         _ = queues.send(draft, of: job, at: now)
-        if let released { queues.release(released) }
+        if let released { queues.release(released, runs: 1) }
         let key = RunKey(job: job, scheduledTime: now.wall)
         let grant = Grant(
             run: RunID("R"),
@@ -39,16 +39,21 @@ import Vocabulary
             digest: .zero
         )
         var outcome = TimerOutcome(obstacle, at: now.wall)
-        outcome.next = later
+        outcome.next = obstacle == nil ? nil : later
         outcome.grants = wins ? [grant] : []
         queues.recordOutcome(job, outcome, in: places)
+    }
+
+    private mutating func due(at clock: Instant) -> [UID] {
+        queues.advance(to: clock) { _ in nil }
+        return queues.dueJobs.jobs(in: nil)
     }
 
     @Test mutating func `take turns at asking first for the one start of a rate`() {
         for name in ["a", "b", "c"] { claim(UID(name), heldBy: .rate) }
         var winners = ""
         for _ in 1...6 {
-            let order = queues.due(at: later)
+            let order = due(at: later)
             for job in order { claim(job, wins: job == order[0], heldBy: .rate) }
             winners += order[0].text
         }
@@ -62,8 +67,41 @@ import Vocabulary
         claim(UID("other-pool"), heldBy: .pool, in: .init(tenant: "shop", pool: "mail"))
         claim(UID("other-tenant"), heldBy: .quota, in: .init(tenant: "bank", pool: "db"))
         claim(UID("by-rate"), heldBy: .rate)
-        queues.release(UID("a"))
-        #expect(queues.due(at: now.wall).map(\.text) == ["same-pool", "same-quota", "a"])
+        queues.release(UID("a"), runs: 1)
+        let woken = due(at: now.wall)
+        #expect(woken.map(\.text) == ["same-pool", "same-quota", "a"])
+    }
+
+    @Test mutating func `are woken by the end of another job's last timer`() {
+        claim(UID("last"), wins: true, heldBy: nil)
+        claim(UID("waiting"), heldBy: .pool)
+        queues.release(UID("last"), runs: 1)
+        let woken = due(at: now.wall)
+        #expect(woken == [UID("waiting")])
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `are indexed in the order in which a search of all would find them`(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        var index = DueTimerJobs()
+        var all: [UID: (time: Instant, turn: Int)] = [:]
+        let app = AppName("shop", in: "shop")
+        func group(of job: UID) -> AppName? { job.text.hasSuffix("0") ? app : nil }
+        for step in 0..<500 {
+            let clock = now.wall + .seconds(step)
+            let job = UID("job-\(Int.random(in: 0..<40, using: &random))")
+            let time = clock + .seconds(Int.random(in: -20...40, using: &random))
+            let turn = Int.random(in: 0..<5, using: &random)
+            all[job] = turn == 0 ? nil : (time, turn)
+            index.set(job, dueAt: all[job]?.time, turn: turn)
+            index.advance(to: clock, group: group)
+            let due = all.filter { $1.time <= clock }.map { ($1.turn, $0) }.sorted(by: <).map(\.1)
+            #expect(Set(index.groups) == Set(due.map(group)))
+            for app in index.groups {
+                #expect(index.jobs(in: app) == due.filter { group(of: $0) == app })
+            }
+            #expect(index.nextTime == all.values.map(\.time).filter { $0 > clock }.min())
+        }
     }
 
     @Test mutating func `claim again at once if room became free while they were claiming`() {
@@ -78,10 +116,12 @@ import Vocabulary
             queues = TimerQueues()
             claim(ended, heldBy: .rate)
             claim(claiming, heldBy: blocker, in: scope, meanwhile: ended)
-            #expect(queues.due(at: now.wall).contains(claiming) == isWoken, "\(blocker) \(scope)")
+            let woken = due(at: now.wall)
+            #expect(woken.contains(claiming) == isWoken, "\(blocker) \(scope)")
             // One end causes only one more claim.
             claim(claiming, heldBy: blocker, in: scope)
-            #expect(queues.due(at: now.wall).isEmpty)
+            let again = due(at: now.wall)
+            #expect(again.isEmpty)
         }
     }
 
@@ -100,5 +140,11 @@ import Vocabulary
             let isSkipping = queues.send(draft, of: job, at: now).earliest > now.wall
             #expect(isSkipping == (build == 0))
         }
+    }
+}
+
+extension DueTimerJobs {
+    fileprivate func jobs(in group: AppName?) -> [UID] {
+        (0..<count(in: group)).compactMap { job(at: $0, in: group) }
     }
 }
