@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
@@ -43,10 +43,13 @@ def sleep_before(due: float, margin: float = 0.3) -> None:
     time.sleep(left)
 
 
-def set_timers(cluster: Cluster, count: int, due: int) -> None:
+def set_timers(cluster: Cluster, count: int, due: int, jobs: Sequence[str] = ("call",)) -> None:
+    """Divides the timers evenly among `jobs`."""
     items = [{"key": f"{due}-{number}", "at": stamp(due), "payload": {"order": number}} for number in range(count)]
-    for first in range(0, count, 1000):
-        cluster.ask("POST", "jobs/call/timers:batch", {"items": items[first : first + 1000]})
+    for index, job in enumerate(jobs):
+        share = items[index :: len(jobs)]
+        for first in range(0, len(share), 1000):
+            cluster.ask("POST", f"jobs/{job}/timers:batch", {"items": share[first : first + 1000]})
 
 
 class Meter:
@@ -100,11 +103,12 @@ class Stamps:
 class Bursts:
     """Makes runs of one kind (timer, http, shell or worker) that are all due in the same second."""
 
-    def __init__(self, cluster: Cluster, kind: str, count: int, lead: float) -> None:
+    def __init__(self, cluster: Cluster, kind: str, count: int, lead: float, timer_jobs: int = 1) -> None:
         self.cluster, self.kind, self.lead = cluster, kind, lead
         self.stamps = Stamps(cluster)
         self.seconds_to_add_one = 0.004
-        cluster.add({"call": {"timers": {}, "http": CALL}})
+        self.timer_jobs = [f"call-{number}" for number in range(timer_jobs)]
+        cluster.add({job: {"timers": {}, "http": CALL} for job in self.timer_jobs})
         # A small burst pays for what is set up once, and shows how long adding takes.
         self.count = min(count, 500)
         self.timed()
@@ -124,7 +128,7 @@ class Bursts:
         start = time.time()
         due = int(start + self.lead + 1.5 * self.seconds_to_add_one * self.count) + 1
         if self.kind == "timer":
-            set_timers(self.cluster, self.count, due)
+            set_timers(self.cluster, self.count, due, self.timer_jobs)
         else:
             self.cluster.add({f"{self.kind}-{due}-{number}": self.job(number, due) for number in range(self.count)})
         self.seconds_to_add_one = (time.time() - start) / self.count

@@ -30,8 +30,9 @@ from timers_figures import (
 
 SIZES = {
     "timers": 20_000, "http": 5_000, "sets": 4_000, "shell": 5_000, "floor": 20_000, "instructions": 1_000, "delay": 10, "crash": 4_000,
+    "spread": 3_000,
 }
-ONLY_IF_NAMED = ["delay", "crash"]
+ONLY_IF_NAMED = ["delay", "crash", "spread"]
 PIECES = ["commits", "call", "socket", "journal"]
 RIVAL_PYTHON = [str(ROOT / "testnet/python"), "rival-pgqueuer"]
 PGQUEUER = [*RIVAL_PYTHON, str(ROOT / "Benchmarks/timers/queue_rival.py")]
@@ -202,6 +203,8 @@ def rota_turn(row: str, build: str, cluster: Cluster, count: int, options: argpa
         return partial(lone_starts, cluster, count, options.lead)
     if row == "crash":
         return partial(crash, cluster.programs, count, options.lead)
+    if row == "spread":
+        return Bursts(cluster, "timer", count, options.lead, timer_jobs=max(1, count // 3)).timed
     if row != "instructions":
         return Bursts(cluster, row if row in ("http", "shell") else "timer", count, options.lead).timed
     if options.counted == "worker":
@@ -216,7 +219,7 @@ def rota_turn(row: str, build: str, cluster: Cluster, count: int, options: argpa
 def rival_turns(row: str, cluster: Cluster, count: int, options: argparse.Namespace) -> Turns:
     calls = options.under_way or run_cost.metric(cluster, "rota_slots") // len(NODES)
     match row:
-        case "timers":
+        case "timers" | "spread":
             return {"pgqueuer": partial(pgqueuer, cluster, count, best_settings(cluster, count, calls, options.lead), options.lead)}
         case "http":
             return {"quartz": partial(quartz, cluster, min(count, options.quartz_runs))}
@@ -283,7 +286,7 @@ def positive(word: str) -> int:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"some of {', '.join(SIZES)} (all but the last two)")
+    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"some of {', '.join(SIZES)} (all but the last three)")
     parser.add_argument("--rounds", type=positive, default=5, help="turns of each contender (5)")
     parser.add_argument("--runs", type=positive, help="runs in a turn, instead of each row's own number; delay always has ten")
     parser.add_argument("--quartz-runs", type=positive, default=2_000, help="the most runs in a turn of Quartz (2000)")
