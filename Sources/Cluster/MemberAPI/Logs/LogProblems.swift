@@ -40,7 +40,8 @@ package final class LogProblems: Catalogue {
         """
         The log of run {run} is not on {node}; retention may have removed it, or it is in a log \
         store that the node used earlier.
-        """
+        """,
+        hint: "rota run show {run}"
     )
     package let logNodeSilent = ProblemType<RunID, NodeName, String>(
         "log-node-silent",
