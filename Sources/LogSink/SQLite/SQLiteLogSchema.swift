@@ -85,7 +85,7 @@ enum SQLiteLogSchema {
         }
     }
 
-    /// Whether the file records which runs have failed, as it does once this release has written it.
+    /// Whether the file records which runs have failed, which only earlier releases do not.
     static func hasOutcomes(_ connection: Connection) throws(SQLiteError) -> Bool {
         try hasColumn("has_failed", connection)
     }
