@@ -32,7 +32,7 @@ package enum MutationGate {
         case .zonesDiffer: []
         case .staleRevisionTaken: [.edits, .delay]
         case .bodyNotCompared: [.forgery]
-        case .deadSessionClaims: [.pause, .delay, .rate]
+        case .deadSessionClaims: [.points, .narrow]
         case .startWithoutTrust, .unstartedRunLost: [.pause, .points]
         case .futureTaken: [.wildClock]
         case .queueDropped: []

@@ -175,7 +175,12 @@ extension SimulatedNode {
             wireIDs[id, default: 0] += 1
             wire = RequestID("\(id.text) \(wireIDs[id, default: 0])")
         }
-        ask(.claim(session, wire, items)) { [unowned self] reply in conclude(id, reply) }
+        let send = { [unowned self, wire] in
+            ask(.claim(session, wire, items)) { [unowned self] reply in conclude(id, reply) }
+        }
+        // A node that stands still here may send its claim after its session has ended.
+        guard !reach(.beforeClaimIsSent) else { return world.after(0, on: self, "claim", send) }
+        send()
         reach(.afterSendBeforeAnswer)
     }
 

@@ -297,12 +297,15 @@ final class SimulatedNode {
         }
         world.say("\(name): \(point.rawValue)")
         let term = world.setup.term
-        world.evidence.trouble(index, from: world.now, to: world.now + term * 3)
-        if world.draw(0...2) == 0 {
+        let crashes = world.draw(0...2) == 0
+        let length = world.draw((crashes ? 500 : 100)...term * 2)
+        // As after any other fault, the time to recover begins when the node is back.
+        world.evidence.trouble(index, from: world.now, to: world.now + length + term * 3)
+        if crashes {
             crash()
-            world.after(world.draw(500...term * 2), "restart") { [unowned self] in start() }
+            world.after(length, "restart") { [unowned self] in start() }
         } else {
-            freeze(for: world.draw(100...term * 2), withTasks: world.draw(0...1) == 0)
+            freeze(for: length, withTasks: world.draw(0...1) == 0)
         }
         return true
     }

@@ -77,6 +77,7 @@ package enum Trouble: String, CaseIterable, Sendable {
 
 /// Where a process may stop or die, exactly.
 enum Point: String, CaseIterable {
+    case beforeClaimIsSent
     case afterClaimBeforeSpawn
     case afterSpawnBeforeJournal
     case afterSendBeforeAnswer
