@@ -49,14 +49,20 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test(arguments: [
-        RunnerMismatch.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil,
+        (Int64(2), RunnerMismatch.olderRelease(canIsolateTenants: false)),
+        (3, .otherRule(path: RunnerHost.standardRulePath)),
+        (3, .olderRelease(canIsolateTenants: true)),
+        (runnerProtocolVersions.newest, .otherRule(path: RunnerHost.standardRulePath)),
+        (runnerProtocolVersions.newest, nil),
     ])
-    func `a runner that would not keep tenants apart gets no run`(lag: RunnerMismatch?) async throws
-    {
-        let words = lag == .olderRelease ? ProtocolVersions(1...2) : runnerProtocolVersions
-        let runner = try await RunnerFixture(folder: folder, words: words)
+    func `a runner that would not keep tenants apart gets no run`(
+        version: Int64,
+        mismatch: RunnerMismatch?
+    ) async throws {
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...version))
+        let lag = mismatch == .olderRelease(canIsolateTenants: true) ? nil : mismatch
         let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }
-        #expect(await link.mismatch == lag)
+        #expect(await link.mismatch == mismatch)
         await link.start(.shell("exit 3"))
         hasTenantLines.withLock { $0 = true }
         let late = RunOrder.shell("exit 3")
@@ -86,10 +92,11 @@ final class RunnerLagTests: Sendable {
         await runner.end()
     }
 
-    @Test func `an idle runner of an older release is replaced, and orders wait for the next`()
-        async throws
-    {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
+    @Test(arguments: 1..<runnerProtocolVersions.newest)
+    func `an idle runner of an older release is replaced, and orders wait for the next`(
+        version: Int64
+    ) async throws {
+        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...version))
         hasTenantLines.withLock { $0 = true }
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
@@ -149,7 +156,10 @@ final class RunnerLagTests: Sendable {
         let fix = "rota node drain n1, and undrain it afterwards"
         let effect = "; the node accepts no new runs, since that runner would not isolate tenants"
         let findings = [false, true].map {
-            RunnerMismatch.olderRelease.checkResult(at: node, refusesRuns: $0)
+            RunnerMismatch.olderRelease(canIsolateTenants: !$0).checkResult(
+                at: node,
+                refusesRuns: $0
+            )
         }
         #expect(findings.map(\.status) == [.warn, .fail])
         #expect(findings.map(\.detail) == [words, words + effect])

@@ -83,6 +83,8 @@ package enum RunnerEvent: Equatable, Sendable {
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
 /// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports. No
 /// release had 4 or 5 as its newest version.
+///
+/// A node recognizes a runner of an earlier release by this number, so every release must raise it.
 package let runnerProtocolVersions = ProtocolVersions(1...6)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.

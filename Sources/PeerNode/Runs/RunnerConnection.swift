@@ -32,6 +32,7 @@ package actor RunnerConnection: EventLoopActor {
     /// The newest version of ``runnerProtocolVersions`` that the runner speaks.
     private var version = runnerProtocolVersions.newest
     private var supportsFlows: Bool { version >= 2 }
+    private var isOfOlderRelease: Bool { version < runnerProtocolVersions.newest }
     /// How the runner differs from one that this node would start now, if it does.
     private(set) var mismatch: RunnerMismatch?
     private var isReplacing = false
@@ -138,7 +139,7 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Whether runs are withheld because the runner is too old, or uses another host rule file, to
     /// enforce the required isolation of tenants.
-    var refusesRuns: Bool { mismatch != nil && requirements.isolatesTenants() }
+    var refusesRuns: Bool { mismatch?.isolatesTenants == false && requirements.isolatesTenants() }
 
     /// Ends a run; one whose order still waits here never reaches the runner.
     package func kill(_ order: KillOrder) {
@@ -394,7 +395,7 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Stops an older runner once nothing would be lost; new orders wait for its replacement.
     private func replaceIfIdle() {
-        guard mismatch == .olderRelease, requirements.replacesOlderRelease, isReady,
+        guard isOfOlderRelease, requirements.replacesOlderRelease, isReady,
             stopGrace == nil,
             ordered.isEmpty, unrecorded.isEmpty, deliveries.isEmpty
         else { return }
@@ -491,14 +492,15 @@ package actor RunnerConnection: EventLoopActor {
         case .hello(let versions):
             isProtocolIncompatible = versions.common(with: runnerProtocolVersions) == nil
             version = versions.newest
-            mismatch = version < 3 ? .olderRelease : nil
+            mismatch = isOfOlderRelease ? .olderRelease(canIsolateTenants: version >= 3) : nil
             guard isProtocolIncompatible else { return }
             log.error(
                 "runner.other-version",
                 ["runner": "\(versions)", "next": "wait until its runs have ended"]
             )
         case .rule(let path):
-            if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
+            guard path != requirements.ruleFile, mismatch?.isolatesTenants != false else { return }
+            mismatch = .otherRule(path: path)
         case .known(let order): known[order.grant.run] = order
         case .report(let report): notify(.reports([accept(report)]))
         case .reportBatch(let reports, let unreadable):
@@ -536,7 +538,7 @@ package actor RunnerConnection: EventLoopActor {
         let order = own ?? listed
         if version < 4 { report.recordIgnoredInterpreter(of: order?.spec.task) }
         if let order, !order.spec.mailTo.isEmpty { notify(.output(report, of: order.spec)) }
-        if mismatch == .olderRelease { unrecorded.insert(report.run) }
+        if isOfOlderRelease { unrecorded.insert(report.run) }
         return report
     }
 

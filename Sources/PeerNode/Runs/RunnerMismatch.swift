@@ -4,14 +4,15 @@ internal import API
 internal import MemberAPI
 internal import Vocabulary
 
-/// Why the runner, the process that executes a node's tasks, may not isolate tenants as the host's
-/// owner requires in the host rule.
+/// What is outdated about the runner, the process that executes a node's tasks.
 enum RunnerMismatch: Equatable, Sendable {
-    /// The runner is of release 0.2.0 or earlier, which does not support `tenant` and `serve`
-    /// lines.
-    case olderRelease
+    /// The runner is of an earlier release; those before 0.3.0 cannot isolate tenants.
+    case olderRelease(canIsolateTenants: Bool)
     /// The runner reads its host rule from `path`, which is not the file that the node now uses.
     case otherRule(path: String)
+
+    /// Whether the runner obeys the `tenant` and `serve` lines of the node's host rule.
+    var isolatesTenants: Bool { self == .olderRelease(canIsolateTenants: true) }
 
     private var text: String {
         switch self {
