@@ -54,7 +54,7 @@ package protocol LogSink: LogReader {
     func record(_ facts: RunFacts, of run: RunID) async throws(LogError)
     /// Marks the log complete and notifies following readers; closing it again changes nothing.
     ///
-    /// `hasFailed` says that the run did not succeed, for whatever reason.
+    /// With `hasFailed`, retention counts the log among those of failed runs.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func close(_ run: RunID, hasFailed: Bool) async throws(LogError)

@@ -12,7 +12,7 @@ package struct WholeLog: Equatable, Sendable {
     package var keep: Retention
     package let lines: LogBatch
     package var facts = RunFacts()
-    /// Whether the run did not succeed.
+    /// Whether retention counts the log among those of failed runs.
     package var hasFailed = false
 
     package init(_ lines: LogBatch, of run: RunID, job: UID, keep: Retention) {

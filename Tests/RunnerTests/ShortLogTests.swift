@@ -49,6 +49,29 @@ import Vocabulary
         )
     }
 
+    @Test func `counts as a failure's unless a timer is certain to be tried again`() {
+        let timer = Cause.timer(TimerKey("a"))
+        let cases: [(Cause, RunState, retries: Int, RetryAdvice?, isFailure: Bool)] = [
+            (.schedule, .succeeded, 0, nil, false), (.schedule, .failed, 1, nil, true),
+            (.schedule, .returned, 0, nil, true), (timer, .skipped, 0, nil, false),
+            (timer, .failed, 0, nil, true), (timer, .failed, 1, nil, false),
+            (timer, .failed, 1, .never, true), (timer, .timedOut, 1, nil, false),
+            (timer, .killed, 1, nil, true), (timer, .lost, 1, nil, true),
+            (timer, .returned, 0, nil, false),
+        ]
+        for (cause, state, retries, advice, isFailure) in cases {
+            let order = RunOrder.order(.shell(ShellTask(command: "true")), cause: cause) {
+                $0.retries.limit = retries
+            }
+            var report = RunReport(order.grant, state, nil, .unexplained)
+            report.retry = advice
+            #expect(
+                report.keepsLogAsFailure(of: order) == isFailure,
+                "\(cause) \(state) \(retries)"
+            )
+        }
+    }
+
     @Test func `is opened at once when it is short no more`() {
         let log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
         #expect(log.next(at: now) != nil)

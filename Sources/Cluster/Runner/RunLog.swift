@@ -55,7 +55,7 @@ final class RunLog {
     ///
     /// This ends within 50 ms after a line is printed, or when the output grows too large.
     var canStoreWhole = false
-    /// Whether the run has ended without success, so that retention counts its log separately.
+    /// Whether retention counts the log among those of failed runs.
     var hasRunFailed = false
     /// Whether a previous process, or a write of unknown outcome, may have stored the whole log.
     private var mayBeStored = false

@@ -448,7 +448,7 @@ package actor RunManager: EventLoopActor {
         if entry.lease?.isInherited == true {
             addNote(state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }
-        output?.hasRunFailed = !state.isSuccessful
+        output?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
         endLog(of: run)
         conclude(report, of: entry.order)
         releaseStopWaiters()

@@ -124,7 +124,9 @@ def test_successes_do_not_displace_the_logs_of_failures(store: str, monkeypatch:
             stop(cluster, "n1")
             cluster.add_flags("n1", "--log-store", (cluster.folder / "store.url").read_text().strip())
             cluster.testnet("start", "n1")
-        cluster.add({"remind": {"timers": {}, "keep": {"runs": 3}, "shell": 'echo "$ROTA_TIMER"; test "${ROTA_TIMER%-*}" = good'}})
+        # Even the good timers fail at their first attempt.
+        command = 'echo "$ROTA_TIMER"; test "${ROTA_TIMER%-*} $ROTA_ATTEMPT" = "good 2"'
+        cluster.add({"remind": {"timers": {}, "keep": {"runs": 3}, "retries": 1, "shell": command}})
 
         def run(keys: list[str], state: str) -> list[str]:
             cluster.ask("POST", "jobs/remind/timers:batch", {"items": [{"key": key, "in": "0s"} for key in keys]})

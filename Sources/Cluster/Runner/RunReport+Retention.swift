@@ -1,0 +1,19 @@
+// Which runs' logs retention counts among those of failures.
+
+internal import LockLease
+internal import Vocabulary
+
+extension RunReport {
+    /// Whether the run's log is kept apart from those of successful runs.
+    ///
+    /// A timer's attempt does not count if another is certain to follow. Otherwise the timers that
+    /// succeed at their second attempt would displace the logs of those that failed for good.
+    func keepsLogAsFailure(of order: RunOrder) -> Bool {
+        guard order.grant.cause.timer != nil else { return !state.isSuccessful }
+        return switch state {
+        case .failed, .timedOut: retry == .never || key.attempt > order.spec.retries.limit
+        case .killed, .lost: true
+        case .open, .succeeded, .skipped, .returned: false
+        }
+    }
+}
