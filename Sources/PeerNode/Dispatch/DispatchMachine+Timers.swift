@@ -190,8 +190,7 @@ extension DispatchMachine {
                 timers.queues.forget(job)
                 continue
             }
-            let competitors = timers.queues.dueJobs.count(in: app) - passed
-            let limit = TimerQueues.claimSize(free: capacity, among: competitors, slots: slots)
+            let limit = max(1, capacity / (timers.queues.dueJobs.count(in: app) - passed))
             let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
             var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes

@@ -88,14 +88,6 @@ struct TimerQueues: Sendable {
         }
     }
 
-    /// Returns how many timers a job asks for, if `jobs` compete for `free` of a node's `slots`.
-    ///
-    /// Jobs get equal shares. But if they are several times as many as the slots, most must wait
-    /// anyway. Each then asks for up to four timers, so that it needs fewer claims.
-    static func claimSize(free: Int, among jobs: Int, slots: Int) -> Int {
-        min(free, max(1, free / jobs, min(4, jobs / max(1, slots))))
-    }
-
     var isClaiming: Bool { !claims.isEmpty }
 
     /// The node's slots that claims under way may need.

@@ -72,17 +72,6 @@ import Vocabulary
         #expect(woken.map(\.text) == ["same-pool", "same-quota", "a"])
     }
 
-    @Test(arguments: [
-        (48, 1, 48), (48, 5, 9), (48, 100, 1), (48, 128, 2), (48, 999, 4), (3, 999, 3),
-    ])
-    func `ask for equal shares, unless they far outnumber the slots`(
-        free: Int,
-        jobs: Int,
-        size: Int
-    ) {
-        #expect(TimerQueues.claimSize(free: free, among: jobs, slots: 64) == size)
-    }
-
     @Test mutating func `are woken by the end of another job's last timer`() {
         claim(UID("last"), wins: true, heldBy: nil)
         claim(UID("waiting"), heldBy: .pool)
