@@ -109,6 +109,12 @@ final class RunnerLagTests: Sendable {
         await link.close()
     }
 
+    @Test func `each release has a newer protocol, by which a node recognizes an old runner`() {
+        let protocols: [String: Int64] = ["0.1.0": 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 6]
+        #expect(protocols[rotaVersion] == runnerProtocolVersions.newest)
+        #expect(protocols.values.count { $0 >= runnerProtocolVersions.newest } == 1)
+    }
+
     @Test func `a kill and a mail that come between two runners are not lost`() async throws {
         let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
         let link = await link { $0.replacesOlderRelease = true }

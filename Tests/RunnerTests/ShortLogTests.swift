@@ -49,15 +49,16 @@ import Vocabulary
         )
     }
 
-    @Test func `counts as a failure's unless a timer is certain to be tried again`() {
+    @Test func `counts as a failure's unless a timer has a retry left`() {
         let timer = Cause.timer(TimerKey("a"))
+        // Each run is a second attempt, and so the last one unless the job has two retries.
         let cases: [(Cause, RunState, retries: Int, RetryAdvice?, isFailure: Bool)] = [
-            (.schedule, .succeeded, 0, nil, false), (.schedule, .failed, 1, nil, true),
-            (.schedule, .returned, 0, nil, true), (timer, .skipped, 0, nil, false),
-            (timer, .failed, 0, nil, true), (timer, .failed, 1, nil, false),
-            (timer, .failed, 1, .never, true), (timer, .timedOut, 1, nil, false),
-            (timer, .killed, 1, nil, true), (timer, .lost, 1, nil, true),
-            (timer, .returned, 0, nil, false),
+            (.schedule, .succeeded, 1, nil, false), (.schedule, .failed, 2, nil, true),
+            (.schedule, .returned, 1, nil, true), (timer, .skipped, 1, nil, false),
+            (timer, .failed, 1, nil, true), (timer, .failed, 2, nil, false),
+            (timer, .failed, 2, .never, true), (timer, .timedOut, 2, nil, false),
+            (timer, .killed, 2, nil, true), (timer, .lost, 2, nil, true),
+            (timer, .returned, 1, nil, false),
         ]
         for (cause, state, retries, advice, isFailure) in cases {
             let order = RunOrder.order(.shell(ShellTask(command: "true")), cause: cause) {

@@ -6,8 +6,8 @@ internal import Vocabulary
 extension RunReport {
     /// Whether the run's log is kept apart from those of successful runs.
     ///
-    /// A timer's attempt does not count if another is certain to follow. Otherwise the timers that
-    /// succeed at their second attempt would displace the logs of those that failed for good.
+    /// A timer's attempt does not count if its number shows that a retry is left. Otherwise the
+    /// timers that succeed on a retry would displace the logs of those that failed for good.
     func keepsLogAsFailure(of order: RunOrder) -> Bool {
         guard order.grant.cause.timer != nil else { return !state.isSuccessful }
         return switch state {

@@ -85,7 +85,7 @@ enum SQLiteLogSchema {
         }
     }
 
-    /// Whether the file records which runs have failed, which only earlier releases do not.
+    /// Whether the file records which runs have failed; files of earlier releases do not.
     static func hasOutcomes(_ connection: Connection) throws(SQLiteError) -> Bool {
         try hasColumn("has_failed", connection)
     }

@@ -171,7 +171,7 @@ extension PostgresLeaseStore {
         return slice
     }
 
-    /// Reads and locks the timers of `orders`, which divide the bytes that one order may read.
+    /// Reads and locks the timers of `orders`, which share the bytes that one order may read.
     ///
     /// All transactions lock jobs' timers in the order of the jobs, so that none can deadlock.
     private func lockTimers(of orders: [TimerOrder]) -> [SliceRead] {
@@ -179,8 +179,10 @@ extension PostgresLeaseStore {
             return orders.map { lockTimers(of: $0, bytes: $0.readBytes) }
         }
         let total = max(1, orders.reduce(0) { $0 + $1.timerCount })
-        return orders.sorted { $0.job < $1.job }.map {
-            lockTimers(of: $0, bytes: $0.readBytes / total * $0.timerCount)
+        return orders.sorted { $0.job < $1.job }.map { order in
+            let bytes = order.readBytes
+            let share = max(bytes / total * order.timerCount, bytes / orders.count)
+            return lockTimers(of: order, bytes: share)
         }
     }
 
