@@ -259,8 +259,14 @@ def test_no_timer_is_lost_or_repeated_under_faults(store: str) -> None:
         for client in clients:
             client.join()
         eventually(lambda: cluster.session.get(f"{cluster.url}/v1/jobs/call/timers?limit=1").ok, what="the store is back")
-        eventually(lambda: not {"waiting", "running"} & counts(cluster, "call").keys(), 120, "every timer has its verdict")
-        timers = {timer["key"]: timer for timer in cluster.all("jobs/call/timers")}
+        # A request that its client gave up on may still be committed, so the list is read again if the counts change meanwhile.
+        while True:
+            eventually(lambda: not {"waiting", "running"} & counts(cluster, "call").keys(), 120, "every timer has its verdict")
+            counted = counts(cluster, "call")
+            timers = {timer["key"]: timer for timer in cluster.all("jobs/call/timers")}
+            if counted == counts(cluster, "call") and not {"waiting", "running"} & counted.keys():
+                break
+            print("a late request has changed the timers")
         states = Counter(timer["state"] for timer in timers.values())
         acknowledged = set().union(*(client.acknowledged for client in clients))
         cancelled = set().union(*(client.cancelled for client in clients))
@@ -271,4 +277,4 @@ def test_no_timer_is_lost_or_repeated_under_faults(store: str) -> None:
         assert max(calls.values()) == 1, f"none of {len(calls)} settings has started twice"
         done = [timer for timer in timers.values() if timer["state"] == "done"]
         assert all((timer["key"], str(timer["payload"]).encode()) in calls for timer in done), "each that is done has made its call"
-        assert states == counts(cluster, "call"), "the store's counts are right"
+        assert states == counted, "the store's counts are right"
