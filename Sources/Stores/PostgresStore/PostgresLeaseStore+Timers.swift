@@ -171,7 +171,7 @@ extension PostgresLeaseStore {
         return slice
     }
 
-    /// Reads and locks the timers of `orders`, which share the bytes that one order may read.
+    /// Reads and locks the timers of `orders`, up to twice the bytes that one order may read.
     ///
     /// All transactions lock jobs' timers in the order of the jobs, so that none can deadlock.
     private func lockTimers(of orders: [TimerOrder]) -> [SliceRead] {
