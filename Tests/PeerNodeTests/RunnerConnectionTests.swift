@@ -60,6 +60,43 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
+    /// The short definition travels in a batch, and the long one alone.
+    @Test(arguments: [1, OrderBatch.byteLimit + 1])
+    func `a run is lost if its runner cannot read the order`(size: Int) async throws {
+        let runner = try await RunnerFixture(folder: folder)
+        let link = await link()
+        var order = RunOrder.shell("exit 3")
+        let text = Array(repeating: UInt8(ascii: "?"), count: size)
+        order.body = StoredBody(text, of: Job(spec: order.spec))
+        await link.start([order, .shell("exit 4")])
+        try await requireEventually { reports.count == 2 }
+        let report = try #require(reports.first { $0.run == order.grant.run })
+        #expect(report.state == .lost && report.reason.contains("could not read"))
+        #expect(reports.compactMap(\.exit) == [.code(4)])
+        await runner.end()
+    }
+
+    @Test(arguments: [true, false])
+    func `a run is lost if its node cannot read the report`(isBatch: Bool) async throws {
+        let runner = try ScriptedRunner(in: folder, on: loop)
+        let link = await link()
+        let orders = [RunOrder.shell("true"), .shell("false")]
+        await link.start(orders)
+        try await requireEventually { runner.started.count == 2 }
+        let ends = zip(orders, [RunState.succeeded, .failed]).map {
+            RunReport($0.grant, $1, nil, RunEnding(legacyText: ""))
+        }
+        for event in isBatch ? [.reportBatch(ends)] : ends.map(RunnerEvent.report) {
+            let line = String(decoding: event.line, as: UTF8.self)
+            runner.send(Array(line.replacing("failed", with: "?").utf8))
+        }
+        try await requireEventually { reports.count == 2 }
+        #expect(reports.map(\.run) == orders.map(\.grant.run))
+        #expect(reports.map(\.state) == [.succeeded, .lost])
+        #expect(await link.runs.isEmpty)
+        await link.close()
+    }
+
     @Test func `a runner of a later release serves a node of this one`() async throws {
         let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...7))
         let link = await link()

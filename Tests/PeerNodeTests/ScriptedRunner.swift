@@ -54,8 +54,10 @@ final class ScriptedRunner: Sendable {
         }
     }
 
-    func say(_ news: RunnerEvent) {
-        loop.call { [self] in state.withLock(\.channel)?.send(news.line) }
+    func say(_ news: RunnerEvent) { send(news.line) }
+
+    func send(_ line: [UInt8]) {
+        loop.call { [self] in state.withLock(\.channel)?.send(line) }
     }
 
     /// Has it answer the next callback as soon as it hears it, without waiting for the test.

@@ -164,6 +164,10 @@ import Vocabulary
         #expect(ofPolicy == "age at bytes runs")
     }
 
+    @Test func `about unreadable orders names their runs`() throws {
+        try pin(news: .unreadable([run]), #"{"runs":["R"],"word":"unreadable"}"#, needs: "word")
+    }
+
     @Test func `of a handover names its run`() throws {
         try pin(.handOver(run), #"{"run":"R","word":"hand-over"}"#, needs: "run word")
     }

@@ -190,6 +190,7 @@ export default {
   'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
   'reported-late': '其节点后来报告：{state}',
   'unknown-to-node': '其节点上没有此运行，也无法确定它是否运行过',
+  'runner-message-unreadable': '节点 {node} 与其运行进程无法读取对方关于此运行的消息；请排空该节点并重启两者',
   'done-by-lost-run': '未重复运行，因为运行 {run} 已完成该工作',
   'not-started': '未启动：{why}',
   'timed-out': '超过了超时时间 {timeout:length}',

@@ -34,6 +34,9 @@ package struct OrderBatch: Equatable, Sendable {
         guard !orders.isEmpty else { return nil }
     }
 
+    /// Stands for an order that was sent alone, and that this release cannot execute.
+    init(unreadable run: RunID) { unreadable = [run] }
+
     /// The orders, split wherever the definition changes.
     private var groups: [ArraySlice<RunOrder>] {
         let starts = orders.indices.filter {

@@ -59,6 +59,10 @@ package enum RunnerEvent: Equatable, Sendable {
     ///
     /// Decoding fills `unreadable` with the runs whose reports are invalid.
     case reportBatch([RunReport], unreadable: [RunID] = [])
+    /// Runs whose orders the runner cannot read; since version 6.
+    ///
+    /// An invalid ``report(_:)`` is decoded as this too.
+    case unreadable([RunID])
     /// The runner has sent all the state that it had at the handshake.
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
@@ -184,7 +188,10 @@ extension RunnerRequest {
         case .trust: return SessionTrust(line).map { .trust($0) }
         case .distrust: return .trust(nil)
         case .start:
-            guard var order = line[.order].flatMap(RunOrder.init) else { return nil }
+            guard let document = line[.order] else { return nil }
+            guard var order = RunOrder(document) else {
+                return Line(document).run.map { .startBatch(OrderBatch(unreadable: $0)) }
+            }
             order.secrets = DecryptedSecrets(in: line.value)
             return .start(order)
         case .startBatch: return OrderBatch(line.value).map { .startBatch($0) }
@@ -218,6 +225,7 @@ extension RunnerRequest {
 extension RunnerEvent {
     private enum MessageType: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
+        case unreadable
         case slowCalls = "slow-calls"
         case reportBatch = "report-batch"
     }
@@ -231,6 +239,7 @@ extension RunnerEvent {
         case .known(let order): (.known, [.order: order.value])
         case .report(let report): (.report, [.report: report.value])
         case .reportBatch(let reports, _): (.reportBatch, [.table: RunReport.table(of: reports)])
+        case .unreadable(let runs): (.unreadable, [.runs: .of(runs.map(\.text))])
         case .ready: (.ready, [:])
         case .callback(let number, let isKnown):
             (.callback, [.number: .integer(number), .known: .bool(isKnown)])
@@ -255,11 +264,15 @@ extension RunnerEvent {
         case .hello: return .hello(ProtocolVersions(line))
         case .rule: return .rule(path: line.text(.path))
         case .known: return line[.order].flatMap(RunOrder.init).map { .known($0) }
-        case .report: return line[.report].flatMap(RunReport.init).map { .report($0) }
+        case .report:
+            guard let document = line[.report] else { return nil }
+            if let report = RunReport(document) { return .report(report) }
+            return Line(document).run.map { .unreadable([$0]) }
         case .reportBatch:
             let (reports, unreadable) = RunReport.all(in: line[.table] ?? .null)
             if reports.isEmpty, unreadable.isEmpty { return nil }
             return .reportBatch(reports, unreadable: unreadable)
+        case .unreadable: return .unreadable(line.runs)
         case .ready: return .ready
         case .callback:
             guard let number = line.number, let isKnown = line[.known]?.bool else { return nil }

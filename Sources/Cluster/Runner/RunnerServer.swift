@@ -204,6 +204,9 @@ package actor RunnerServer: EventLoopActor {
         case .start(let order): start([order], journaling: item.intent)
         case .startBatch(let batch):
             for run in batch.unreadable { log.error("runner.unreadable-order", ["run": run.text]) }
+            if !batch.unreadable.isEmpty, acceptsStarts, version >= 6 {
+                send(.unreadable(batch.unreadable))
+            }
             start(batch.orders, journaling: nil)
         case .recordedBatch(let runs): manager.assumeIsolated { $0.recorded(runs) }
         case .kill(let order): manager.assumeIsolated { $0.kill(order) }

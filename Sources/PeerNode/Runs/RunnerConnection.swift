@@ -504,8 +504,9 @@ package actor RunnerConnection: EventLoopActor {
         case .known(let order): known[order.grant.run] = order
         case .report(let report): notify(.reports([accept(report)]))
         case .reportBatch(let reports, let unreadable):
-            for run in unreadable { log.error("runner.unreadable-end", ["run": run.text]) }
             notify(.reports(reports.map(accept)))
+            reportLost(unreadable)
+        case .unreadable(let runs): reportLost(runs)
         case .slowCalls(let runs): notify(.slowCalls(runs))
         case .ready: becomeReady()
         case .worked(let number, let answer): completeReport(number, answer)
@@ -525,6 +526,18 @@ package actor RunnerConnection: EventLoopActor {
             channel?.close()
             receive(LineChannel.Event.ended)
         case .stopped: stopped()
+        }
+    }
+
+    /// Ends the runs whose orders or reports could not be read.
+    ///
+    /// Even one with an unreadable order may have run, under a previous runner.
+    private func reportLost(_ runs: [RunID]) {
+        for run in runs {
+            log.error("runner.unreadable-message", ["run": run.text])
+            guard let order = ordered[run] ?? known[run] else { continue }
+            let why = RunEnding(Reasons.endings.runnerMessageUnreadable(order.node))
+            receive(.report(RunReport(order.grant, .lost, nil, why)))
         }
     }
 

@@ -95,6 +95,13 @@ package final class EndingReasons: Catalogue {
         "unknown-to-node",
         "its node does not have it, and cannot tell whether it ran"
     )
+    package let runnerMessageUnreadable = Sentence<NodeName>(
+        "runner-message-unreadable",
+        """
+        node {node} and its runner could not read each other's message about this run; drain the \
+        node and restart both
+        """
+    )
     package let doneByLostRun = Sentence<RunID>(
         "done-by-lost-run",
         "not repeated, because run {run} has done the work"
