@@ -75,7 +75,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let timersLate = Sentence<Instant, Reason?>(
         "timers-late",
-        "timers have been due since {since}, but have not started[[ ({wait})]]"
+        "timers have been due since {since}, but have not started[[ (waiting {wait})]]"
     )
     package let timerRetried = Sentence<String, Instant, Reason?>(
         "timer-retried",
