@@ -117,6 +117,11 @@ enum PostgresLogQueries {
         )
     }
 
+    /// Makes the transaction's commit wait for the disk, which also saves all earlier commits.
+    ///
+    /// It waits for no standby, so that the loss of one does not block the logs.
+    static let waitForDisk = Step("SELECT set_config('synchronous_commit', 'local', true)")
+
     static func close(_ run: RunID, hasFailed: Bool, at now: Instant) -> Step {
         Step(
             """

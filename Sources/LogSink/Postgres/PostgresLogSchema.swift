@@ -45,7 +45,7 @@ struct PostgresLogSchema {
     ///
     /// After a failure the connection must be closed, which rolls back any partial work.
     func prepare() throws(PostgresError) {
-        // A server crash may lose the last second of logs, as a host crash would.
+        // Only a commit that completes a log waits for the disk; other output is too frequent.
         let settings = [
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]

@@ -81,7 +81,8 @@ package actor PostgresLogSink: LogSink {
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         guard !logs.isEmpty else { return }
         let now = clock()
-        let inserted = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) })
+        let inserts = logs.map { PostgresLogQueries.insert($0, at: now) }
+        let inserted = try client.runWithRetry(inserts + [PostgresLogQueries.waitForDisk])
         for (log, rows) in zip(logs, inserted) where rows.count != 1 { try await addInSteps(log) }
     }
 
@@ -100,7 +101,7 @@ package actor PostgresLogSink: LogSink {
         forget(run)
         let responses = try client.runWithRetry([
             PostgresLogQueries.close(run, hasFailed: hasFailed, at: clock()),
-            PostgresLogQueries.row(of: run),
+            PostgresLogQueries.row(of: run), PostgresLogQueries.waitForDisk,
         ])
         guard PostgresLogQueries.row(responses[1]) != nil else { throw .noSuchLog(run) }
         await reader.grew(run, to: nil)
