@@ -18,12 +18,14 @@ final class FlakySink: LogSink {
     }
 
     let logs = InMemoryLogSink()
+    let isShared: Bool
     private let state: Mutex<Mood>
     private let appends = Mutex(0)
     private let batches = Mutex<[Int]>([])
     private let notes = Mutex(0)
 
-    init(_ mood: Mood = .well) {
+    init(_ mood: Mood = .well, isShared: Bool = false) {
+        self.isShared = isShared
         state = Mutex(mood)
     }
 

@@ -113,6 +113,17 @@ import Vocabulary
         #expect(world.reports.map(\.run) == [order.grant.run])
     }
 
+    @Test func `gives a shared log store time to reach its disk`() async throws {
+        let world = try RunFixture(sink: FlakySink(isShared: true))
+        let earliest = SystemClock.monotonic + .seconds(2)
+        func reportDeadline(_ manager: isolated RunManager) -> MonotonicInstant? {
+            let run = refuse(1, in: manager)[0].grant.run
+            return manager.heldReports[run]?.until
+        }
+        let deadline = try #require(await reportDeadline(world.manager))
+        #expect(deadline >= earliest)
+    }
+
     @Test func `is written at once if the run is alone`() async throws {
         let sink = FlakySink()
         let world = try RunFixture(sink: sink)

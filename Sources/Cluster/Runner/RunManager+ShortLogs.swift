@@ -10,9 +10,9 @@ extension RunManager {
     /// The number of logs that is worth a commit without waiting for more.
     private static let commitSize = OrderBatch.countLimit
     private static let commitLimit = 256
-    /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
+    /// How long a report waits for a local log; after a timeout, later runs' reports do not wait.
     private static let reportTimeout = Duration.milliseconds(100)
-    /// The longest that a report waits for a shared log store, which may have to connect first.
+    /// How long a report waits for a shared log store, which must connect and write to its disk.
     private static let sharedReportTimeout = Duration.seconds(2)
 
     /// Records a run's start, and returns whether it closely follows another while the log store is
@@ -75,7 +75,7 @@ extension RunManager {
         guard isShort || sink.isShared && logs[run]?.isFailing == false else {
             return false
         }
-        let timeout = isShort ? Self.reportTimeout : Self.sharedReportTimeout
+        let timeout = sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
         heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
         if !exchange(&isReportWatchArmed, with: true) {
             schedule(after: Self.reportTimeout) { $0.releaseOverdueReports() }
