@@ -29,6 +29,8 @@ def test_a_restore_lists_what_it_has_dropped(tmp_path: Path) -> None:
         eventually(lambda: tenant.states("first") == ["succeeded"] and ("failed", "failing") in tenant.told())
         time = tenant.runs("first")[0]["instant"]
         tenant.rota("cluster", "backup", backup)
+        ticks = len(tenant.states("ticking"))
+        eventually(lambda: len(tenant.states("ticking")) > ticks, what="a run that the backup lacks")
     with Cluster() as tenant.cluster:
         tenant.rota("cluster", "restore", backup)
         assert "a restore dropped" in tenant.rota("status", codes=tuple(ANY_EXIT))
