@@ -66,6 +66,7 @@ extension NodeContext {
         flags[.sessionLost] = conditions.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         await broker.admit(admission(ofWorkersUnder: flags), as: name)
+        health.change { $0.isSessionLossPublished = flags[.sessionLost] }
         await broker.place(dispatcher.workerPlacement)
     }
 

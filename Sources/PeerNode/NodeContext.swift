@@ -82,7 +82,7 @@ struct NodeContext: Sendable {
     /// Returns the results of the node's readiness checks.
     func checks() async -> [(name: String, isPassing: Bool)] {
         [
-            ("session", await dispatcher.isTrusted),
+            ("session", await dispatcher.isTrusted && !health.conditions.isSessionLossPublished),
             ("clock", !health.conditions.isClockSkewed),
             ("list-fresh", !health.conditions.isStale),
             ("runner", !health.conditions.isRunnerUnresponsive),

@@ -20,6 +20,8 @@ final class NodeHealth: Sendable {
         var isRunnerUnresponsive = false
         /// The time since which the node cannot be sure that its store session is alive.
         var untrustedSince: MonotonicInstant?
+        /// Whether members and workers were last told that this node has lost its session.
+        var isSessionLossPublished = false
         /// Whether run output is no longer stored here; this flag does not make the node
         /// ineligible.
         var isDiskFull = false

@@ -254,11 +254,13 @@ def check_everything_goes_on(site: Site, record: Record, release: str) -> None:
         compare(path, old, site.observe(path))
     check_access(site, record)
     site.start("n1")
+    if numbers_of(release) >= [0, 2, 0]:
+        # This comes first, because a node must accept workers as soon as it says that it is ready.
+        check_worker_gets_its_run(site, record)
     check_first_jobs_go_on(site)
     starts = {"retried": 1, "repeated": 2, "hourly": 2, "rested": 1}
     if numbers_of(release) >= [0, 2, 0]:
         check_chains_go_on(site)
-        check_worker_gets_its_run(site, record)
         check_incident_closes(site)
         starts |= {"flaky": 1, "parts": 2, "total": 1, "tidy": 1, "release": 1, "orders": 1, "watched": 1}
     if numbers_of(release) >= [0, 3, 0]:
