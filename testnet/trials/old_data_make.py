@@ -4,6 +4,7 @@ FOLDER holds that release's rota, rota-master and rota-node. This needs root, to
 The cluster ends by a crash, with runs under way and starts that wait; e2e/test_old_data.py says what must become of them.
 """
 
+import hashlib
 import os
 import socket
 import subprocess
@@ -15,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster import ROOT, STORES
-from old_data_site import DATA, MADE_AT, SERVICE_PORT, Site, numbers_of, until
+from old_data_site import DATA, LARGE_BODY, MADE_AT, SERVICE_PORT, Site, numbers_of, until
 from recorded_kubernetes import Kubernetes
 
 HOST_NAME = "old-host"
@@ -245,6 +246,40 @@ class Filler:
         self.site.await_states("pod", "killed")
         until("the Pod is removed", lambda: {"delete", "finalizers"} <= set(kubernetes.changes))
 
+    def add_join_token_and_recovery_file(self) -> None:
+        """Since 0.4.0. This comes before the members start, because only these two need a master with a certificate authority."""
+        site, master = self.site, self.site.programs / "rota-master"
+        site.run(master, "authority", "generate", site.folder)
+        site.uses_authority = True
+        site.start("m1")
+        self.tokens["join"] = site.rota("cluster", "join-token", "create", "web", "--tag", "pool=web")
+        site.crash()
+        site.uses_authority = False
+        secrets = "--store-file", site.folder / "store.url", "--cluster-key-file", site.folder / "cluster.key"
+        site.run(master, "recovery", "create", site.folder, *secrets, *site.authority_flags())
+        (file,) = site.folder.glob("recovery-*.key")
+        file.rename(site.folder / "recovery.key")
+        self.paths.append("cluster/join-tokens")
+
+    def add_renamed_job(self) -> None:
+        """Since 0.4.0: a job that has run under its former name, and its follower."""
+        self.apply("job", {"former": {"shell": self.task()}, "after-renamed": {"after": "former", "shell": self.task()}})
+        self.start("former", "succeeded")
+        self.site.await_states("after-renamed", "succeeded")
+        self.site.ask("POST", "jobs/former:rename", {"name": "renamed"})
+        self.paths.append("jobs/renamed/versions")
+
+    def add_large_delivery(self) -> None:
+        """Since 0.4.0: a webhook's largest body, which waits behind a pause. The task fails unless it gets every byte."""
+        check = f"sha256sum | grep -q {hashlib.sha256(LARGE_BODY).hexdigest()}"
+        self.apply("job", {"large": {"hook": {"verify": "token", "secret": "db"}, "shell": self.task(then=check)}})
+        self.site.ask("POST", "jobs/large:pause", {})
+        headers = {"Authorization": f"Bearer {PASSWORD}", "Idempotency-Key": "large"}
+        answer = self.site.session.post(f"{self.site.url('m1')}/hooks/default/large", LARGE_BODY, headers=headers)
+        assert answer.status_code == 202, answer.text
+        until("the delivery is logged", lambda: self.site.ask("GET", "jobs/large/deliveries")["items"])
+        self.paths.append("jobs/large/deliveries")
+
     def record(self) -> Spec:
         """What the release says of its data, and what was started."""
         runs = [run for path in self.paths if path.startswith("runs?") for run in self.site.observe(path)["items"]]
@@ -269,9 +304,11 @@ def make(release: str, store: str, programs: Path) -> None:
         if numbers_of(release) >= [0, 3, 0]:
             kubernetes = Kubernetes(site.folder, site.environment)
             (site.folder / "host.rule").write_text(kubernetes.rule)
+        filler = Filler(site)
+        if numbers_of(release) >= [0, 4, 0]:
+            filler.add_join_token_and_recovery_file()
         site.start("m1")
         site.start("n1")
-        filler = Filler(site)
         filler.add_first_jobs()
         filler.run_first_jobs()
         if numbers_of(release) >= [0, 2, 0]:
@@ -284,6 +321,9 @@ def make(release: str, store: str, programs: Path) -> None:
             filler.add_pauses()
             filler.add_secrets()
             filler.add_pod(kubernetes)
+        if numbers_of(release) >= [0, 4, 0]:
+            filler.add_renamed_job()
+            filler.add_large_delivery()
         if numbers_of(release) >= [0, 2, 0]:
             filler.paths.append("triggers?tenant=*")
             site.rota("cluster", "backup", site.folder / "backup")

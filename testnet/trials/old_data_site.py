@@ -17,6 +17,7 @@ import tarfile
 import tempfile
 import threading
 import time
+import warnings
 from collections.abc import Callable, Iterator
 from datetime import datetime
 from pathlib import Path
@@ -34,6 +35,10 @@ OPENED_AT = "2024-03-04T12:10:00Z"
 SERVICE_PORT = 7740
 PORTS = {"m1": 7741, "n1": 7742}
 GOSSIP_PORTS = {"m1": 7743, "n1": 7744}
+# The first of the four ports in the settings of a host that joins or recovers.
+NEW_HOST_PORT = 7750
+# The largest body that a webhook takes.
+LARGE_BODY = "".join(f"line {number % 100}: größe\n" for number in range(60_000)).encode().ljust(1 << 20, b".")
 
 Answer = TypeVar("Answer")
 
@@ -87,9 +92,12 @@ class Site:
         self.store = store
         self.programs = programs
         _, minor, patch = numbers_of(release)
+        self.keeps_logs_in_store = store == "postgres" and numbers_of(release) >= [0, 4, 0]
         self.host = f"127.{100 + minor}.{patch}.{1 + STORES.index(store)}"
         self.members: dict[str, subprocess.Popen[bytes]] = {}
         self.token = ""
+        # While this is set, a master that starts serves HTTPS, which join tokens need.
+        self.uses_authority = False
         self.now = now
         self.session = requests.Session()
         # A proxy's exceptions name 127.0.0.1 at best.
@@ -142,7 +150,11 @@ class Site:
         return done.stdout.strip()
 
     def rota(self, *words: str | Path) -> str:
-        return self.run(self.programs / "rota", *words, ROTA_URL=self.url("m1"), ROTA_TOKEN=self.token)
+        trust = {"ROTA_AUTHORITY_FILE": f"{self.folder}/authority.pem"} if self.uses_authority else {}
+        return self.run(self.programs / "rota", *words, ROTA_URL=self.url("m1"), ROTA_TOKEN=self.token, **trust)
+
+    def authority_flags(self) -> list[str]:
+        return ["--tls-authority", f"{self.folder}/authority.pem", "--tls-authority-key", f"{self.folder}/authority.key"]
 
     def start_store(self) -> None:
         self.store_url = f"sqlite://{self.folder}/store.db" if self.store == "sqlite" else self._store_server("start")
@@ -173,14 +185,17 @@ class Site:
         words += ["--name", member, "--data", f"{self.folder}/{member}", "--store-file", f"{self.folder}/store.url"]
         words += ["--listen", f"{self.host}:{PORTS[member]}", "--gossip", f"{self.host}:{GOSSIP_PORTS[member]}"]
         words += ["--cluster-key-file", f"{self.folder}/cluster.key"]
+        words += ["--log-store-file", f"{self.folder}/store.url"] if self.keeps_logs_in_store else []
+        words += self.authority_flags() if self.uses_authority else []
         with open(self.folder / f"{member}.log", "ab") as log:
             process = subprocess.Popen([self.programs / words[0], *words[1:]], env=self.environment, stdout=log, stderr=log)
         self.members[member] = process
 
         def is_ready() -> bool:
             assert process.poll() is None, f"{member} has ended"
-            with contextlib.suppress(requests.ConnectionError):
-                return self.session.get(f"{self.url(member)}/readyz", timeout=30).ok
+            # By this process's clock, the master's certificate has expired.
+            with contextlib.suppress(requests.ConnectionError), warnings.catch_warnings(action="ignore"):
+                return self.session.get(f"{self.url(member)}/readyz", timeout=30, verify=False).ok
             return False
 
         until(f"{member} is ready", is_ready)
@@ -202,7 +217,7 @@ class Site:
             note.unlink()
 
     def url(self, member: str) -> str:
-        return f"http://{self.host}:{PORTS[member]}"
+        return f"{'https' if self.uses_authority else 'http'}://{self.host}:{PORTS[member]}"
 
     def request(self, method: str, path: str, body: object = None, token: str | None = None, member: str = "m1") -> requests.Response:
         headers = {"Authorization": f"Bearer {token or self.token}"}
@@ -250,7 +265,7 @@ class Site:
         """Writes the store, the data folders, the key, a backup if there is one, and `record`, after a crash."""
         (self.folder / "record.json").write_text(json.dumps(record, indent=1, sort_keys=True))
         if self.store == "postgres":
-            dump = self.run("pg_dump", "--schema=rota", "--no-owner", self.store_url)
+            dump = self.run("pg_dump", "--schema=rota*", "--no-owner", self.store_url)
             # Only the newest releases of psql know these two commands.
             lines = [line for line in dump.split("\n") if not line.startswith(("\\restrict ", "\\unrestrict "))]
             (self.folder / "store.sql").write_text("\n".join(lines) + "\n")
@@ -261,16 +276,17 @@ class Site:
                 used = len(file.read_bytes().rstrip(b"\0"))
                 os.truncate(file, (used // 4096 + 2) * 4096)
         names = ["record.json", "cluster.key", "backup", "m1", "n1", "store.db", "store.db-wal", "store.sql", "store/data"]
+        names += ["authority.pem", "authority.key", "recovery.key"]
         archive.parent.mkdir(parents=True, exist_ok=True)
         with tarfile.open(archive, "w:xz", preset=9) as tar:
             for name in names:
                 if (self.folder / name).exists():
                     tar.add(self.folder / name, name, filter=without_origin)
 
-    def unpack(self, archive: Path, only: str | None = None) -> dict[str, Any]:
-        """Lays out what `pack` wrote, or one file of it, and answers the record."""
+    def unpack(self, archive: Path, *only: str) -> dict[str, Any]:
+        """Lays out what `pack` wrote, or only some files of it, and answers the record."""
         with tarfile.open(archive) as tar:
-            tar.extractall(self.folder, [entry for entry in tar if only is None or entry.name in (only, "record.json")])
+            tar.extractall(self.folder, [entry for entry in tar if not only or entry.name in (*only, "record.json")])
         record: dict[str, Any] = json.loads((self.folder / "record.json").read_text())
         return record
 

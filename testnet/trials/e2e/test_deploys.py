@@ -197,11 +197,12 @@ def test_a_jvm_that_is_stopped_for_ten_seconds_finishes_its_runs() -> None:
         ]
 
 
-def test_the_released_libraries_work_unchanged(tmp_path: Path) -> None:
+@pytest.mark.parametrize("with_timers", ["0.3.0", "0.4.0"])
+def test_the_released_libraries_work_unchanged(with_timers: str, tmp_path: Path) -> None:
     """The archives are `git archive` of each release's `clients` folder, without tests."""
     with deployment(nodes=2) as site:
         url = site.balancer()
-        for app, release, rate in ("python2", "0.2.0", 0), ("python3", "0.3.0", 2), ("java", "0.3.0", 2):
+        for app, release, rate in ("python2", "0.2.0", 0), ("python3", with_timers, 2), ("java", with_timers, 2):
             with tarfile.open(ROOT / f"testnet/trials/released_clients/{release}.tar.xz") as archive:
                 archive.extractall(tmp_path / app)
             site.add_app(app, url, rate, tmp_path / app)

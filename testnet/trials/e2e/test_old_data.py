@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from cluster import PROGRAMS, STORES
-from old_data_site import DATA, OPENED_AT, Site, numbers_of, until
+from old_data_site import DATA, LARGE_BODY, NEW_HOST_PORT, OPENED_AT, Site, numbers_of, until
 from store_move import TARGETS, Move, server
 
 RELEASES = sorted(folder.name for folder in DATA.iterdir() if folder.is_dir())
@@ -43,7 +43,7 @@ REWORDED = {
 }
 # The beginnings of the paths whose answers a restore brings back whole.
 IN_BACKUP = ("jobs?", "jobs/hourly/versions", "calendars", "tenants", "users", "pools", "channels", "templates", "policies")
-IN_BACKUP += ("secrets", "windows", "jobs/remind/timers/later")
+IN_BACKUP += ("secrets", "windows", "jobs/remind/timers/later", "jobs/renamed/versions")
 
 
 def after_two_hours(old: Record, new: Record) -> Record:
@@ -232,6 +232,41 @@ def check_secret_opens(site: Site) -> None:
     site.await_states("secretive", "succeeded", "succeeded")
 
 
+def check_rename_holds(site: Site) -> None:
+    """The job has kept its run and its follower."""
+    site.ask("POST", "jobs/renamed/runs", {})
+    for job in "renamed", "after-renamed":
+        site.await_states(job, "succeeded", "succeeded")
+
+
+def large_delivery(site: Site) -> Record:
+    (timer,) = site.ask("GET", "jobs/large/timers")["items"]
+    whole: Record = site.ask("GET", f"jobs/large/timers/{timer['key']}")
+    return whole
+
+
+def check_large_delivery_runs(site: Site) -> None:
+    site.ask("POST", "jobs/large:resume", {})
+    until("the task has read the whole body", lambda: large_delivery(site)["state"] == "done")
+
+
+def check_hosts_are_admitted(site: Site, record: Record) -> None:
+    """The join token admits a node, and the recovery file sets up a master. Both get the cluster's key."""
+    site.crash()
+    site.uses_authority = True
+    site.start("m1")
+    commands = {
+        "joined": ["rota-node", "join", record["tokens"]["join"]],
+        "recovered": ["rota-master", "recover", f"{site.folder}/recovery.key", "--store-file", f"{site.folder}/store.url"],
+    }
+    for name, (program, *words) in commands.items():
+        home = site.folder / name
+        place = f"--name={name}", f"--address={site.host}", f"--port={NEW_HOST_PORT}", f"--data={home}/data", f"--config-folder={home}"
+        site.run(PROGRAMS / program, *words, *place)
+        assert (site.folder / "cluster.key").read_text().split()[-1] in (home / "cluster.key").read_text()
+    assert "pool=web" in (site.folder / "joined/node.conf").read_text()
+
+
 def check_edit_is_obeyed(site: Site) -> None:
     """The node's old copy of the list takes an edit, and the job's fence goes on from where it was."""
     site.ask("PATCH", "jobs/fails", {"spec": {"shell": "true"}})
@@ -269,10 +304,17 @@ def check_everything_goes_on(site: Site, record: Record, release: str) -> None:
         check_pauses_are_apart(site)
         check_secret_opens(site)
         starts |= {"remind": 1, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
+    if numbers_of(release) >= [0, 4, 0]:
+        assert "renamed" in site.request("GET", "jobs/former/why").json()["detail"]
+        check_rename_holds(site)
+        check_large_delivery_runs(site)
+        starts |= {"renamed": 1, "after-renamed": 1, "large": 1}
     check_edit_is_obeyed(site)
     check_history(site, record)
     assert site.ask("GET", "triggers?tenant=*")["items"] == []
     check_starts(site, record, starts)
+    if numbers_of(release) >= [0, 4, 0]:
+        check_hosts_are_admitted(site, record)
 
 
 @pytest.mark.parametrize("store", STORES)
@@ -313,11 +355,12 @@ def test_it_survives_a_killed_move(point: int, store: str) -> None:
 @pytest.mark.parametrize("release", RELEASES[1:])
 def test_its_backup_is_restored(release: str, store: str) -> None:
     with Site(release, store, PROGRAMS, OPENED_AT) as site:
-        record = site.unpack(DATA / release / f"{store}.tar.xz", only="backup")
+        record = site.unpack(DATA / release / f"{store}.tar.xz", "backup", "recovery.key")
         site.found_cluster()
         site.start("m1")
         site.start("n1")
-        site.rota("cluster", "restore", site.folder / "backup")
+        recovery = ["--recovery-file", f"{site.folder}/recovery.key"] if numbers_of(release) >= [0, 4, 0] else []
+        site.rota("cluster", "restore", site.folder / "backup", *recovery)
         site.token = record["tokens"]["admin"]
         paths = [path for path in record["answers"] if path.startswith(IN_BACKUP)]
         for path in paths:
@@ -335,4 +378,11 @@ def test_its_backup_is_restored(release: str, store: str) -> None:
         if numbers_of(release) >= [0, 3, 0]:
             await_timers(site, "remind", done="done", due="failed", later="waiting", cancelled="cancelled")
             check_pauses_are_apart(site)
-        check_starts(site, record, {"done": 1, "done-next": 2})
+        starts = {"done": 1, "done-next": 2}
+        if numbers_of(release) >= [0, 4, 0]:
+            check_secret_opens(site)
+            check_rename_holds(site)
+            is_whole = large_delivery(site)["payload"].encode() == LARGE_BODY
+            assert is_whole
+            starts |= {"secretive": 1, "renamed": 1, "after-renamed": 1}
+        check_starts(site, record, starts)

@@ -16,7 +16,7 @@ import conda_tools
 from cluster import ROOT
 
 CHART = ROOT / "packaging/helm"
-OLD_CHART = ROOT / "Tests/OldData/0.3.0/chart.tgz"
+OLD_CHARTS = sorted(ROOT.glob("Tests/OldData/*/chart.tgz"))
 VERSION = yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"]
 PODS = {
     "master": "StatefulSet/r-master.spec.template",
@@ -212,12 +212,13 @@ def test_a_mistake_is_refused(setting: str, complaint: str) -> None:
     assert complaint in helm("template", CHART, "--set", setting).stderr
 
 
-def test_the_values_of_0_3_0_keep_their_effect(tmp_path: Path) -> None:
+@pytest.mark.parametrize("old_chart", OLD_CHARTS, ids=lambda path: path.parent.name)
+def test_the_values_of_a_release_keep_their_effect(old_chart: Path, tmp_path: Path) -> None:
     values = {"image": {"registry": "r.example", "tag": 7, "pullSecrets": LIST}, "storeSecret": "db", "namespaces": {"a": ["b"]}}
     values |= {"shellTasks": True, "grace": 5, "serviceType": "NodePort", "nodeSelector": MAP, "podAnnotations": MAP}
     values |= dict.fromkeys(["tolerations", "volumes", "volumeMounts"], LIST)
     values |= dict.fromkeys(["master", "node"], {"replicas": 1, "args": ["--own"], "resources": {"limits": {"cpu": 1}}})
-    old, new = render(values, OLD_CHART), render(values)
+    old, new = render(values, old_chart), render(values)
     for name, before in old.items():
         for file, text in before.get("data", {}).items():
             before["data"][file] = [line for line in text.splitlines() if not line.startswith("advice")]
@@ -231,7 +232,7 @@ def test_the_values_of_0_3_0_keep_their_effect(tmp_path: Path) -> None:
             assert contains(at(new, place), LIST) == contains(at(old, place), LIST), place
     # With --reuse-values, Helm takes the defaults of the installed chart.
     reused = copytree(CHART, tmp_path / "rota")
-    (reused / "values.yaml").write_text(helm("show", "values", OLD_CHART).stdout)
+    (reused / "values.yaml").write_text(helm("show", "values", old_chart).stdout)
     assert render(values, reused) == new
 
 
