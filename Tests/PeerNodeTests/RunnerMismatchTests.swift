@@ -110,7 +110,9 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test func `each release has a newer protocol, by which a node recognizes an old runner`() {
-        let protocols: [String: Int64] = ["0.1.0": 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 6]
+        let protocols: [String: Int64] = [
+            "0.1.0": 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 6, "0.5.0": 7,
+        ]
         #expect(protocols[rotaVersion] == runnerProtocolVersions.newest)
         #expect(protocols.values.count { $0 >= runnerProtocolVersions.newest } == 1)
     }

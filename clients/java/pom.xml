@@ -5,7 +5,7 @@
 
   <groupId>rota</groupId>
   <artifactId>rota-worker</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Rota worker</name>
   <description>Runs an application's methods as jobs of Rota.</description>
 

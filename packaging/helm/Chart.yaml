@@ -1,6 +1,6 @@
 apiVersion: v2
 name: rota
 description: Cron for a fleet, which starts each run once
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.5.0
+appVersion: 0.5.0
 kubeVersion: ">=1.30.0-0"

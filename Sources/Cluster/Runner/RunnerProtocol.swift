@@ -85,11 +85,11 @@ package enum RunnerEvent: Equatable, Sendable {
 /// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
-/// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports. No
-/// release had 4 or 5 as its newest version.
+/// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
+/// Version 7 has the same messages. No release had 4 or 5 as its newest version.
 ///
 /// A node recognizes a runner of an earlier release by this number, so every release must raise it.
-package let runnerProtocolVersions = ProtocolVersions(1...6)
+package let runnerProtocolVersions = ProtocolVersions(1...7)
 
 /// The fields of one protocol line: its message type in `word`, and the arguments.
 private typealias Line = KeyedMapping<LineKey>
