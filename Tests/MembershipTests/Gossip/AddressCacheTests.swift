@@ -2,6 +2,7 @@ import Gossip
 import Platform
 import Sealing
 import Synchronization
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -29,7 +30,24 @@ import Vocabulary
         #expect(found == ["10.0.0.3:7946", "10.0.0.2:7946"])
         #expect(book.addresses(of: peer).map(\.description) == found)
         #expect(await book.resolved(peer).map(\.description) == found)
-        #expect(asked() <= 2)
+        #expect(asked() == 1)
+    }
+
+    @Test func `are waited for by a caller who meets another's lookup`() async {
+        let (asked, answered, lookups) = (TestSupport.Gate(), TestSupport.Gate(), Mutexed(0))
+        let cache = AddressCache { _, _ in
+            _ = lookups.next()
+            asked.open()
+            await answered.opened()
+            return [SocketAddress("10.0.0.2:7946")].compactMap(\.self)
+        }
+        #expect(cache.addresses(of: peer).isEmpty)
+        await asked.opened()
+        // This task runs up to its first suspension before the lookup may end.
+        let second = Task.immediate { await cache.resolved(peer) }
+        answered.open()
+        #expect(await second.value.map(\.description) == ["10.0.0.2:7946"])
+        #expect(lookups.value == 1)
     }
 
     @Test func `are bounded, and forgotten by no failure of the resolver`() async {

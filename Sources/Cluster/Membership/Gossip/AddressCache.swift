@@ -21,7 +21,8 @@ final class AddressCache: Sendable {
         var numeric: [PeerAddress: SocketAddress] = [:]
         var texts: [SocketAddress: PeerAddress] = [:]
         var resolutions: [PeerAddress: Resolution] = [:]
-        var resolving: Set<PeerAddress> = []
+        /// The lookups under way, at most one for each name.
+        var lookups: [PeerAddress: Task<[SocketAddress], Never>] = [:]
         var resolver: Resolver?
     }
 
@@ -64,37 +65,55 @@ final class AddressCache: Sendable {
     ///
     /// A host name without a recent result is resolved in the background for next time.
     func addresses(of peer: PeerAddress) -> [SocketAddress] {
-        let (known, isStale) = state.withLock { state in
-            if let known = state.numeric[peer] { return ([known], false) }
+        state.withLock { state in
+            if let known = state.numeric[peer] { return [known] }
             guard let address = SocketAddress(peer.text) else {
-                let resolution = state.resolutions[peer]
-                return (resolution?.addresses ?? [], Self.isStale(resolution))
+                _ = lookup(of: peer, in: &state)
+                return state.resolutions[peer]?.addresses ?? []
             }
             if state.numeric.count >= Self.limit { state.numeric = [:] }
             state.numeric[peer] = address
-            return ([address], false)
+            return [address]
         }
-        if isStale { Task { _ = await self.resolved(peer) } }
-        return known
     }
 
     /// Returns the addresses of `peer`, first resolving a host name that has no recent result.
+    ///
+    /// If another caller's lookup is under way, this waits for it only if there is no earlier
+    /// result, so that a resolver that hangs does not hold up a member that knows its peers.
     func resolved(_ peer: PeerAddress) async -> [SocketAddress] {
         if let address = SocketAddress(peer.text) { return [address] }
-        guard let (host, port) = SocketAddress.split(peer.text) else { return [] }
-        let (known, isStale) = state.withLock { state in
-            let resolution = state.resolutions[peer]
-            let isDue = Self.isStale(resolution) && state.resolving.insert(peer).inserted
-            return (resolution?.addresses ?? [], isDue)
+        let (known, awaited) = state.withLock { state in
+            let known = state.resolutions[peer]?.addresses
+            let isRefreshing = known != nil && state.lookups[peer] != nil
+            return (known ?? [], isRefreshing ? nil : lookup(of: peer, in: &state))
         }
-        guard isStale else { return known }
-        let found = await queryResolver(host, port).withoutDuplicates.filter { $0 != own }
+        return await awaited?.value ?? known
+    }
+
+    /// The lookup of `peer` that is under way, or a new one; `nil` if none is needed or possible.
+    private func lookup(
+        of peer: PeerAddress,
+        in state: inout State
+    ) -> Task<[SocketAddress], Never>? {
+        if let running = state.lookups[peer] { return running }
+        guard Self.isStale(state.resolutions[peer]),
+            let (host, port) = SocketAddress.split(peer.text)
+        else { return nil }
+        let started = Task { record(await queryResolver(host, port), for: peer) }
+        state.lookups[peer] = started
+        return started
+    }
+
+    /// Ends the lookup of `peer`, and returns the addresses to use from now on.
+    private func record(_ found: [SocketAddress], for peer: PeerAddress) -> [SocketAddress] {
+        let others = found.withoutDuplicates.filter { $0 != own }
         return state.withLock { state in
-            state.resolving.remove(peer)
+            state.lookups[peer] = nil
             // If the resolver is unreachable, keep using the last result.
-            guard !found.isEmpty else { return known }
+            guard !others.isEmpty else { return state.resolutions[peer]?.addresses ?? [] }
             if state.resolutions.count >= Self.nameLimit { state.resolutions = [:] }
-            let addresses = Array(found.prefix(Self.addressLimit))
+            let addresses = Array(others.prefix(Self.addressLimit))
             state.resolutions[peer] = Resolution(addresses: addresses, at: SystemClock.monotonic)
             return addresses
         }
