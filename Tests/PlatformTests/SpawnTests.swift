@@ -17,14 +17,15 @@ final class SpawnTests: Sendable {
     @Test func `mask, niceness and every limit are those that were asked for`() async throws {
         var command = ChildCommand.shell("umask; nice; cat /proc/self/limits")
         command.umask = 0o027
-        command.niceness = 7
+        // Only root may go below the niceness that the tests were started with.
+        command.niceness = 19
         command.limits.memory = 64 << 20
         command.limits.cpuTime = .seconds(30)
         command.limits.processes = 1_234
         command.limits.files = 64
         command.limits.fileSize = 5_000
         let text = try await run(command).text(.out)
-        #expect(text.hasPrefix("0027\n7\n"))
+        #expect(text.hasPrefix("0027\n19\n"))
         for (name, soft, hard) in [
             ("Max cpu time", "30", "31"), ("Max file size", "5000", "5000"),
             ("Max data size", "67108864", "67108864"), ("Max processes", "1234", "1234"),

@@ -58,10 +58,11 @@ struct ShellTaskTests {
         let world = try RunFixture()
         let order = order("umask; nice") {
             $0.umask = 0o077
-            $0.niceness = 3
+            // Only root may go below the niceness that the tests were started with.
+            $0.niceness = 19
         }
         #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order) == ["out 0077", "out 3"])
+        #expect(try await world.log(of: order) == ["out 0077", "out 19"])
     }
 
     @Test(.needsRoot) func `a task runs as its user, with that user's home`() async throws {
