@@ -6,6 +6,7 @@ import datetime
 import importlib
 import logging
 import urllib.parse
+import warnings
 from collections.abc import Callable
 
 from ._errors import Refused
@@ -21,7 +22,10 @@ worker_builds: dict[str, int] = {}
 def _setting(key: object, when: float | datetime.timedelta | datetime.datetime, payload: object, replace: bool) -> Object:
     item: Object = {"key": str(key), "payload": payload, "if_exists": "replace" if replace else "keep"}
     if isinstance(when, datetime.datetime):
-        item["at"] = time_text(when)
+        if when.utcoffset() is None:
+            advice = "write datetime.now(timezone.utc), or add .astimezone() for this host's zone"
+            warnings.warn(f"a timer's datetime has no time zone, and is read in this host's; {advice}", stacklevel=3)
+        item["at"] = time_text(when.astimezone(datetime.timezone.utc))
     elif isinstance(when, (bool, datetime.date)):
         raise TypeError(f"a {type(when).__name__} is no time for a timer; give seconds, a timedelta, or a datetime with a zone")
     elif is_near_date(when):
@@ -53,7 +57,8 @@ class Timers:
     def set(self, key: object, when: float | datetime.timedelta | datetime.datetime, payload: object = None, replace: bool = False) -> bool:
         """Has the job start in so many seconds, or at a time. False: the key was there already or was cancelled, and stays so.
 
-        Raises ValueError for a datetime without a zone, and for a delay that looks like a Unix time or like YYYYMMDD.
+        A datetime without a zone is read in this host's zone, with a warning.
+        Raises ValueError for a delay that looks like a Unix time or like YYYYMMDD.
         Raises TypeError for a bool or a date. A Decimal is sent with all its digits.
         """
         return self._prepare(_setting(key, when, payload, replace))() != "kept"

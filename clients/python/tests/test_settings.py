@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import tempfile
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import date, datetime, timedelta
@@ -64,9 +65,16 @@ class Settings(unittest.TestCase):
             given: dict[str, Any] = {name: 0}
             self.assertWarnsRegex(UserWarning, "declares none", Worker("shop").on, "load", **given)
 
-    def test_a_timer_needs_a_time_without_doubt(self) -> None:
-        for when, words in (datetime(2027, 1, 2), "no time zone"), (1.8e9, "looks like a date"):
-            self.assertRaisesRegex(ValueError, words, Timers("later", self.node.url, "right").set, "key", when)
+    def test_a_datetime_without_a_zone_is_local_time_with_a_warning(self) -> None:
+        self.addCleanup(time.tzset)
+        with mock.patch.dict("os.environ", TZ="Asia/Tokyo"), self.assertWarnsRegex(UserWarning, "no time zone") as caught:
+            time.tzset()
+            Timers("later", self.node.url, "right").set("key", datetime(2027, 1, 2, 9))
+        self.assertEqual(self.node.requests[-1].body["items"][0]["at"], "2027-01-02T00:00:00.000+00:00")
+        self.assertEqual(caught.filename, __file__)
+
+    def test_a_unix_time_is_no_delay(self) -> None:
+        self.assertRaisesRegex(ValueError, "looks like a date", Timers("later", self.node.url, "right").set, "key", 1.8e9)
 
     def test_a_flag_or_a_day_is_no_delay(self) -> None:
         for when, words in (True, "a bool"), (date.today(), "a date"), (int(f"{date.today():%Y%m%d}"), "looks like a date"):
