@@ -86,6 +86,43 @@ import Vocabulary
         }
     }
 
+    @Test func `stays with a paused time that an old release's edit of the jitter reached`() throws
+    {
+        var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 * * * *")
+        let (asked, now) = try (at("2026-01-01T06:59:00Z"), at("2026-01-02T12:00:00Z"))
+        var job = try Job(spec: spec).paused(reason: "", at: at("2026-01-01T05:30:00Z"))
+            .resumed(at: at("2026-01-01T06:59:30Z"))
+        (spec.schedule, spec.rules.jitter) = ("* * * * *", .seconds(86_400))
+        job = try job.edited(with: spec, at: at("2026-01-01T06:59:31Z"))
+        for index in job.eras.indices { job.eras[index].keepsDelay = false }
+        let timeline = try timeline(of: job)
+        #expect(timeline.start(scheduledIn: asked...asked) ?? asked > asked)
+        #expect(WhyQuestion(asked, at: now, along: timeline).at == asked)
+    }
+
+    @Test func `stays with a skipped time whose jitter the job has forgotten`() throws {
+        var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 * * * *")
+        spec.rules.jitter = .seconds(1_800)
+        var job = Job(spec: spec)
+        for day in 2...9 {
+            job = try job.paused(reason: "", at: at("2026-01-0\(day)T01:00:00Z"))
+                .resumed(at: at("2026-01-0\(day)T02:00:00Z"))
+        }
+        let (asked, now) = try (at("2026-01-01T06:00:00Z"), at("2026-01-10T00:00:00Z"))
+        let timeline = try timeline(of: job)
+        let start = try #require(timeline.start(scheduledIn: asked...asked))
+        // The first skip shows that there was no jitter then, and the second that it was the same.
+        for (first, wanted) in [(asked, asked), (start - .seconds(3_600), start)] {
+            let skip = SkipRange(
+                from: first,
+                through: first + .seconds(7_200),
+                count: 3,
+                reason: .paused
+            )
+            #expect(WhyQuestion(asked, at: now, along: timeline, within: skip).at == wanted)
+        }
+    }
+
     @Test func `means the whole second itself if the job is due then and again within it`() throws {
         let timeline = try timeline(since: "@every 200ms")
         let asked = try at("2026-01-01T07:00:00Z")

@@ -19,15 +19,17 @@ package struct WhyQuestion: Equatable, Sendable {
 
     /// Resolves `requested`, defaulting to the latest scheduled time, or else the first future one.
     ///
-    /// `others` are the times of runs and triggers that no schedule produced.
+    /// `others` are the times of runs and triggers that no schedule produced. `skip` is the
+    /// recorded skip that covers `requested`.
     package init(
         _ requested: Instant?,
         at now: Instant,
         along timeline: JobTimeline,
-        besides others: [Instant] = []
+        besides others: [Instant] = [],
+        within skip: SkipRange? = nil
     ) {
         (at, dueStatus) =
-            requested.map { Self.resolve($0, timeline, others) }
+            requested.map { Self.resolve($0, timeline, others, skip) }
             ?? Self.resolveLatest(now, timeline)
         before = timeline.instant(atOrBefore: at - .milliseconds(1))
         after = timeline.instant(after: at)
@@ -50,7 +52,8 @@ package struct WhyQuestion: Equatable, Sendable {
     private static func resolve(
         _ requested: Instant,
         _ timeline: JobTimeline,
-        _ others: [Instant]
+        _ others: [Instant],
+        _ skip: SkipRange?
     ) -> Resolved {
         // A job that is due several times a second may be due at the whole second, too.
         if timeline.instant(atOrBefore: requested) == requested { return (requested, .due) }
@@ -63,7 +66,10 @@ package struct WhyQuestion: Equatable, Sendable {
         }
         if let early = timeline.timeBeforeCreation(in: matchRange) { return (early, .due) }
         let other = others.filter(matchRange.contains).min()
-        if other == nil, let start = timeline.start(scheduledIn: matchRange) {
+        func stands(for start: Instant) -> Bool {
+            other == nil && !timeline.wasPassedOver(requested, beforeDelayTo: start, skip: skip)
+        }
+        if let start = timeline.start(scheduledIn: matchRange), stands(for: start) {
             return (start, .due)
         }
         let withdrawn = [end, .endOfTime].compactMap {

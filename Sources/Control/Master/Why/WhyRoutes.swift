@@ -133,7 +133,13 @@ struct WhyRoutes: RouteGroup {
                 \.key.scheduledTime
             )
         }
-        return WhyQuestion(requested, at: now, along: timeline, besides: others)
+        let question = WhyQuestion(requested, at: now, along: timeline, besides: others)
+        // Only a time that was taken to mean a later start needs this read.
+        guard let given, !WhyQuestion.matchRange(of: given).contains(question.at) else {
+            return question
+        }
+        let skip = try await skip(of: job, at: given, isNeeded: false)
+        return WhyQuestion(given, at: now, along: timeline, besides: others, within: skip)
     }
 
     /// The job's schedules over time, with its calendars.

@@ -29,6 +29,10 @@ package struct JobTimeline: Sendable {
 
     /// Oldest first; the last one has no end.
     package let spans: [Span]
+    /// When releases before 0.4.0 changed the jitter; they gave the new delay to earlier times too.
+    private let retroactiveJitterEdits: [Instant]
+    /// The time up to which the job's edits may have been dropped from its history.
+    private let uncertainThrough: Instant?
     /// The schedule assumed for times before the job was created: its current one.
     private var scheduleBeforeCreation: Schedule? { spans.last?.schedule }
 
@@ -73,6 +77,8 @@ package struct JobTimeline: Sendable {
             }
         }
         self.spans = spans
+        retroactiveJitterEdits = jitterChanges.map(\.former).filter { !$0.keepsDelay }.map(\.until)
+        uncertainThrough = job.uncertainThrough
     }
 
     /// The latest scheduled time at or before `instant`, under the schedule in effect then.
@@ -175,6 +181,26 @@ package struct JobTimeline: Sendable {
             return start
         }
         return nil
+    }
+
+    /// Whether `time` was passed over before it had the delay that leads to `start`.
+    ///
+    /// `skip` is the recorded skip that covers `time`, if there is one.
+    package func wasPassedOver(
+        _ time: Instant,
+        beforeDelayTo start: Instant,
+        skip: SkipRange?
+    )
+        -> Bool
+    {
+        if retroactiveJitterEdits.contains(where: { time <= $0 && $0 < start }) {
+            return skip != nil || span(at: time)?.period.isPaused == true
+        }
+        // A skip begins at a start time. If this timeline lacks that, it has another delay.
+        guard let skip, skip.count > 0, let uncertainThrough, time <= uncertainThrough else {
+            return false
+        }
+        return instant(atOrBefore: skip.from) != skip.from
     }
 
     /// The jitter added to scheduled times around `instant`.
