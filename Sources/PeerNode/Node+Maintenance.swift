@@ -48,6 +48,7 @@ extension NodeContext {
             }
             let write = profile.write(for: session)
             if write != written {
+                if written == nil { try await operations.payloadForms.recordDefault() }
                 written = nil
                 try await store.post([write])
                 written = write
@@ -107,7 +108,10 @@ extension NodeContext {
                 { try await store.addUpRuns() }, { try await pruneRecords(in: store) },
                 { try await store.pruneTotals(at: SystemClock.wall) },
                 { try await pruneTimers(in: store) },
-                { try await store.pruneNodeProfiles() },
+                {
+                    try await operations.payloadForms.recordDefault()
+                    try await store.pruneNodeProfiles()
+                },
             ]
             try await steps.attemptEach { try await $0() }
         }

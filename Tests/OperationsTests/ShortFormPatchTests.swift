@@ -38,7 +38,7 @@ import Vocabulary
             with: .object([field: change]),
             expecting: .anything,
             as: .editor
-        )
+        ).record
         let expected = spec.with([field: result]).object?.filter { $1 != .null }
         #expect(try JobDocument.decodeBody(record.body).spec.encoded.object == expected)
     }

@@ -60,6 +60,9 @@ private struct Furnisher {
         case .timerRetry, .deliveries, .deliveryCounts:
             let job = try await operations.editor.job("plain", tenant: tenant).record
             try await post(kind.key("\(job.uid)/1/1"), "1")
+        case .payloadForm:
+            let job = try await operations.editor.job("plain", tenant: tenant).record
+            try await post(kind.key(job.uid.text), #""exact""#)
         case .window, .refusedRequests, .droppedWork:
             try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
@@ -89,7 +92,7 @@ private struct Furnisher {
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
             .totalsMark, .notifier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
-            .nodeProfile, .joinToken:
+            .nodeProfile, .joinToken, .payloadDefault:
             #expect(kind.owner == .cluster)
         }
     }

@@ -390,6 +390,7 @@ export default {
   'ignored-beside': '当 {other} 为 {value} 时，{field} 不起作用',
   'ignored-by-channel': '{field} 对 {type} 渠道不起作用，发送方和接收方由其 url 决定；请删除它',
   'payload-compacted': '载荷按原样过大，因此以紧凑形式存储：去掉空白，成员排序，1.50 写作 1.5',
+  'payload-now-exact': '此任务上次保存于 0.4.0 之前，因此为它设置的定时器的载荷都只有一行；从此次修改起，即使回滚，载荷也将保持发送时的原样，任务必须读取所有行',
   'first-line-ignored': '其 #! 行被忽略，由 {shell} 运行；请写以 / 开头的路径，行尾使用 LF，并且不要写 shell.shell',
   'client-fields-left-out': '其客户端发送了 Rota 不会照原样执行的字段：{fields}',
   'alerts-by-policy': '没有字段 "{field}"：通知对象由策略决定，例如 rota policy add NAME channel=CHANNEL jobs=JOB when=failed,lost',

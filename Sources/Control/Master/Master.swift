@@ -143,6 +143,10 @@ package struct Master: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await followStore() }
             group.addTask { await watchTimeZones() }
+            // Doing this before the first job is added spares a new cluster an entry for each job.
+            group.addTask {
+                await bestEffort { try await context.operations.payloadForms.recordDefault() }
+            }
             group.addTask { await context.nodeWatch.run(context) }
             group.addTask {
                 await context.doctor.keepChecking {

@@ -307,6 +307,14 @@ package final class WarningReasons: Catalogue {
         with sorted members, and 1.50 as 1.5
         """
     )
+    package let payloadNowExact = PlainSentence(
+        "payload-now-exact",
+        """
+        this job was last saved before release 0.4.0, so timers that were set for it had their \
+        payloads on one line; from this edit on, even after a rollback, they have them as they \
+        were sent, and the task must read all lines
+        """
+    )
     package let timersReserveNoSlot = PlainSentence(
         "timers-keep-no-place",
         """

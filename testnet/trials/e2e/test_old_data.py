@@ -211,6 +211,22 @@ def check_timers_go_on(site: Site) -> None:
     until("the log has the payload", lambda: 'due {"order":"due"}' in site.observe(f"runs/{run}/log?tenant=default").replace(": ", ":"))
 
 
+def check_payload_form(site: Site, release: str) -> None:
+    """A job of 0.3.0 gets its payload on one line until it is edited, and the edit says so. The task prints what it has read."""
+    def printed(key: str) -> str:
+        body = '{"in": "0s", "payload": {\n  "total": 1.50,\n  "order": 7\n}}'
+        headers = {"Authorization": f"Bearer {site.token}", "Content-Type": "application/json"}
+        assert site.session.put(f"{site.url('m1')}/v1/jobs/remind/timers/{key}", body, headers=headers).ok
+        run = until(f"{key} has run", lambda: (timer := site.ask("GET", f"jobs/remind/timers/{key}"))["state"] == "done" and timer["run"])
+        return until("its log is there", lambda: re.search(f"{key} (.*)", site.observe(f"runs/{run}/log?tenant=default")))[1]
+
+    is_compact, exact = release == "0.3.0", '{ "total": 1.50, "order": 7 }'
+    assert printed("before") == ('{"order":7,"total":1.5}' if is_compact else exact)
+    warnings = site.ask("PATCH", "jobs/remind", {"spec": {"timeout": "1h"}})["status"].get("warnings_coded", [])
+    assert ("payload-now-exact" in [warning["code"] for warning in warnings]) == is_compact, warnings
+    assert printed("after") == exact
+
+
 def check_pauses_end(site: Site) -> None:
     """Eleven o'clock has fallen into a pause or a window of each job, and only one of those catches up."""
     for job, hours in ("rested-twice", ["12"]), ("passed-over", ["12"]), ("caught-up", ["11", "12"]):
@@ -246,8 +262,9 @@ def large_delivery(site: Site) -> Record:
 
 
 def check_large_delivery_runs(site: Site) -> None:
+    path = f"jobs/large/timers/{large_delivery(site)['key']}"
     site.ask("POST", "jobs/large:resume", {})
-    until("the task has read the whole body", lambda: large_delivery(site)["state"] == "done")
+    until("the task has read the whole body", lambda: site.ask("GET", path)["state"] == "done")
 
 
 def check_hosts_are_admitted(site: Site, record: Record) -> None:
@@ -300,10 +317,11 @@ def check_everything_goes_on(site: Site, record: Record, release: str) -> None:
         starts |= {"flaky": 1, "parts": 2, "total": 1, "tidy": 1, "release": 1, "orders": 1, "watched": 1}
     if numbers_of(release) >= [0, 3, 0]:
         check_timers_go_on(site)
+        check_payload_form(site, release)
         check_pauses_end(site)
         check_pauses_are_apart(site)
         check_secret_opens(site)
-        starts |= {"remind": 1, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
+        starts |= {"remind": 3, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
     if numbers_of(release) >= [0, 4, 0]:
         assert "renamed" in site.request("GET", "jobs/former/why").json()["detail"]
         check_rename_holds(site)
@@ -375,10 +393,12 @@ def test_its_backup_is_restored(release: str, store: str) -> None:
         site.await_states("done-next", *["succeeded"] * 4)
         # The old cluster may have run what came due since its backup.
         until("eleven o'clock is decided", lambda: site.ask("GET", "jobs/hourly/why?at=2024-03-04T11:00:00Z")["skip"])
+        starts = {"done": 1, "done-next": 2}
         if numbers_of(release) >= [0, 3, 0]:
             await_timers(site, "remind", done="done", due="failed", later="waiting", cancelled="cancelled")
             check_pauses_are_apart(site)
-        starts = {"done": 1, "done-next": 2}
+            check_payload_form(site, release)
+            starts |= {"remind": 2}
         if numbers_of(release) >= [0, 4, 0]:
             check_secret_opens(site)
             check_rename_holds(site)

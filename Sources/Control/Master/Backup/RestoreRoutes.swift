@@ -38,7 +38,7 @@ struct RestoreRoutes: RouteGroup {
             else { throw Self.unreadable }
             // A cluster without nodes is refused before anything is changed.
             _ = try LogRestore(master.logs)
-            try await restore.begin(marker)
+            try await restore.begin(marker, release: request.body.release)
             master.log.info(
                 "restore.begun",
                 ["backup": marker.id, "by": request.call.principal.name]

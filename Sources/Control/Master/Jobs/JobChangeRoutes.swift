@@ -21,7 +21,7 @@ struct JobChangeRoutes: RouteGroup {
                 as: caller(request),
                 try request.intent()
             )
-            return try await master.reply(withSaved: job.record, to: request, status: job.status)
+            return try await master.reply(withSaved: job, to: request)
         }
         Route(Endpoints.replaceJob, .to(.editJob)) { request in
             let job = try await request.replace(.job) { expectation in
@@ -33,17 +33,17 @@ struct JobChangeRoutes: RouteGroup {
                     try request.intent()
                 )
             }
-            return try await master.reply(withSaved: job.record, to: request, status: job.status)
+            return try await master.reply(withSaved: job, to: request)
         }
         Route(Endpoints.patchJob, .to(.editJob)) { request in
-            let record = try await operations.jobs.patchJob(
+            let job = try await operations.jobs.patchJob(
                 request.path,
                 with: request.body.spec.value,
                 expecting: try request.requiredExpectation(),
                 as: caller(request),
                 try request.intent()
             )
-            return try await master.reply(withSaved: record, to: request)
+            return try await master.reply(withSaved: job, to: request)
         }
         Route(Endpoints.deleteJob, .to(.editJob)) { request in
             let record = try await operations.jobs.remove(

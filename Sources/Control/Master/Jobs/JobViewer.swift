@@ -148,12 +148,16 @@ private actor TenantDefaults {
 extension MasterContext {
     /// The response for a job whose spec was saved, with a preview of its schedule.
     func reply(
-        withSaved record: ObjectRecord,
-        to request: APIRequest<some PathParameters, DryRunQuery, some Payload>,
-        status: Int = 200
+        withSaved saved: WrittenObject,
+        to request: APIRequest<some PathParameters, DryRunQuery, some Payload>
     ) async throws(Problem) -> Reply<JobView> {
-        try await reply(withJob: record, to: request, status: status) {
-            view async throws(Problem) in
+        let record = saved.record
+        return try await reply(
+            withJob: record,
+            to: request,
+            status: saved.status,
+            warnings: saved.warnings
+        ) { view async throws(Problem) in
             guard view.unreadable == nil else { return }
             let job = try Editor.decode(record)
             view.status.codedWarnings += editor.notesOnTask(of: job.spec)
@@ -170,6 +174,7 @@ extension MasterContext {
         withJob record: ObjectRecord,
         to request: APIRequest<some PathParameters, DryRunQuery, some Payload>,
         status: Int = 200,
+        warnings: [Reason] = [],
         complete: (inout JobView) async throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> Reply<JobView> {
         let viewer = JobViewer(master: self, viewer: request.call.principal)
@@ -191,6 +196,7 @@ extension MasterContext {
             job.status.codedWarnings.append(Reasons.warnings.statusIncomplete(error.reason))
         }
         job.isDryRun = request.query.isDryRun
+        job.status.codedWarnings += warnings
         job.status.warnings = job.status.codedWarnings.map(\.text)
         return .changed(job, request.query, status: status, headers: record.versionHeaders)
     }

@@ -42,7 +42,7 @@ struct VersionRoutes: RouteGroup {
                 as: caller(request),
                 try request.intent()
             )
-            return try await master.reply(withSaved: job.record, to: request, status: job.status)
+            return try await master.reply(withSaved: job, to: request)
         }
     }
 }

@@ -41,6 +41,7 @@ package struct Backup: OperationService {
         if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
+        try await payloadForms.recordDefault()
         let revision = try await editor.storeRevision()
         return BackupIdentity(id: RequestID.random.text, createdAt: clock.now, revision: revision)
     }

@@ -23,10 +23,10 @@ package struct Restore: OperationService {
     /// Begins or resumes the restore of `backup`.
     ///
     /// The store moves to a new epoch, so that its revisions are higher than any in the cluster
-    /// that was backed up.
+    /// that was backed up. `release` is the one that made the backup.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
-    package func begin(_ backup: BackupIdentity) async throws(Problem) {
+    package func begin(_ backup: BackupIdentity, release: String? = nil) async throws(Problem) {
         if let unfinished = try await editor.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
@@ -34,6 +34,7 @@ package struct Restore: OperationService {
             let edit = Editor.put(JSON.bytes(backup.value), as: Self.key, expecting: .absent)
             try await commit(edit, auditing: "restore.begin", backup.id)
         }
+        try await payloadForms.adoptDefault(ofBackupFrom: release)
         try await convertingErrors {
             // Starting a new history twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }

@@ -87,7 +87,8 @@ package struct Editor: Sendable {
         func attempt() async throws(Problem) -> ChangeBatch {
             let additions = try await tenancy.admit(to: edits.growingTenants)
             let origins = try await originalWrites(for: steps, besides: ownGuards)
-            let guards = try await admit(edits) + ownGuards + additions + origins
+            let forms = try await PayloadForms(editor: self).writes(for: steps, by: caller)
+            let guards = try await admit(edits) + ownGuards + additions + origins + forms
             do throws(Problem) {
                 return try await commit(edits, id: id, as: caller, posting: guards + writes)
             } catch  where error.kind == .tooLarge {

@@ -170,6 +170,8 @@ struct ManifestReader {
         if let pause { step.noteUpdate("paused: \(pause.summary)") }
         let warnings = present.map { spec.warnings(ofJob: $0.uid) } ?? spec.warnings
         step.warnings = warnings + ignored + editor.notesOnTask(of: spec)
+        step.warnings += try await PayloadForms(editor: editor)
+            .warnings(forSaving: spec, over: present)
         if spec.task.kind == .ping, old?.spec.task.kind != .ping {
             step.warnings.append(Reasons.warnings.pingNotWatched())
         }

@@ -11,6 +11,8 @@ package struct WrittenObject: Equatable, Sendable {
     package let record: ObjectRecord
     /// Whether no object with this name existed before.
     package let isNew: Bool
+    /// What this edit changes besides the fields that it names.
+    package var warnings: [Reason] = []
 }
 
 /// Creates, changes, rolls back and deletes single jobs.
@@ -67,7 +69,7 @@ package struct JobService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
         return try await editor.retryingConflicts(expectation) {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
@@ -76,7 +78,7 @@ package struct JobService: OperationService {
             let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
             let edited = job.edited(with: spec, at: await clock.timestamp())
             let edit = Editor.put(edited, over: record, expecting: expecting)
-            return try await editor.change(edit, as: caller, intent)
+            return try await save(edit, of: spec, over: record, as: caller, intent)
         }
     }
 
@@ -124,7 +126,18 @@ package struct JobService: OperationService {
             } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
         if present == nil { job.applySet = former?.head.applySet }
         let edit = Editor.put(job, as: key, expecting: expecting)
+        return try await save(edit, of: spec, over: present, as: caller, intent)
+    }
+
+    private func save(
+        _ edit: ObjectEdit,
+        of spec: JobSpec,
+        over present: ObjectRecord?,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> WrittenObject {
+        let warnings = try await payloadForms.warnings(forSaving: spec, over: present)
         let record = try await editor.change(edit, as: caller, intent)
-        return WrittenObject(record: record, isNew: present == nil)
+        return WrittenObject(record: record, isNew: present == nil, warnings: warnings)
     }
 }

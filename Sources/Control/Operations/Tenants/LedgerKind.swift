@@ -22,6 +22,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case flowStep = "local/flow/"
     /// The index of the timers that are being retried.
     case timerRetry = "local/timer-retry/"
+    /// The ``PayloadForm`` of a job, where it differs from the cluster's default.
+    case payloadForm = "payload-form/"
     case backfill = "local/backfill/"
     /// A range of times that a backfill covered; unlike `backfill`, it is included in backups.
     case backfilled = "backfilled/"
@@ -99,6 +101,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case tokenUse = "token-use/"
     /// Present once the first user has been created.
     case welcome = "welcomed"
+    /// The ``PayloadForm`` of the jobs that have none of their own.
+    case payloadDefault = "payload-default"
     case audit = "audit/"
     case auditCounter = "local/audit"
     /// The position of the last event that the run statistics include.
@@ -146,7 +150,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .inbox, .outbox: .message
         case .message: .messageAndSuffix
         case .version, .flowStep, .timerRetry, .deliveries, .deliveryCounts: .jobAndSuffix
-        case .ping: .job
+        case .ping, .payloadForm: .job
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolEdit, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
@@ -160,7 +164,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
             .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile,
-            .joinToken:
+            .joinToken, .payloadDefault:
             .cluster
         }
     }

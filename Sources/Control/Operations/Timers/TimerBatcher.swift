@@ -21,6 +21,7 @@ final class TimerBatcher: OperationService {
     /// How long a tenant's quota and usage are cached.
     private static let quotaCacheLifetime = Duration.seconds(1)
     private static let jobCacheLimit = 256
+    private static let formCacheLimit = 16_384
     private static let refreshInterval = Duration.milliseconds(100)
 
     let editor: Editor
@@ -30,6 +31,7 @@ final class TimerBatcher: OperationService {
     /// How many more timers each tenant may set (`nil`: any), and until when that is cached.
     private let capacities = Mutex<[String: (count: Int?, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
+    private let forms = Mutex<[UID: (revision: Revision, form: PayloadForm)]>([:])
     private let lastRefresh = Mutex<MonotonicInstant?>(nil)
 
     init(_ editor: Editor) { self.editor = editor }
@@ -43,6 +45,19 @@ final class TimerBatcher: OperationService {
             jobs[record.digest] = job
         }
         return job
+    }
+
+    /// The form in which the job in `record` gets payloads; it is read once for each revision.
+    func payloadForm(of record: ObjectRecord) async throws(Problem) -> PayloadForm {
+        if let known = forms.withLock({ $0[record.uid] }), known.revision == record.revision {
+            return known.form
+        }
+        let form = try await payloadForms.form(of: record.uid)
+        forms.withLock { forms in
+            if forms.count >= Self.formCacheLimit { forms = [:] }
+            forms[record.uid] = (record.revision, form)
+        }
+        return form
     }
 
     /// Whether an unauthenticated request may refresh the job list from the store now.

@@ -16,6 +16,7 @@ struct TimerContext {
     var link: TraceContext?
     /// The caller's code version for each app; older workers do not get its timers.
     var builds = AppBuilds()
+    var payloadForm = PayloadForm.exact
 }
 
 extension TimerRequest {
@@ -68,10 +69,15 @@ extension TimerRequest {
         let inputs = try spec.inputs(ofParameters: parameters)
         setting.data.parameters = inputs.under(InputName.parameterPrefix)
         // Release 0.3.0 did not count blanks and escapes, and its Python library sends both.
-        if setting.data.byteCount > TimerData.byteLimit,
-            let value = JSON.parseIfValid(Array(setting.data.payload.utf8))
-        {
-            setting.data.payload = String(decoding: JSON.bytes(value), as: UTF8.self)
+        if context.payloadForm == .compact || setting.data.byteCount > TimerData.byteLimit {
+            let sent = setting.data.payload
+            let compact = JSON.parseIfValid(Array(sent.utf8)).map { JSON.bytes($0) }
+            if let compact {
+                setting.data.payload = String(decoding: compact, as: UTF8.self)
+            } else if context.payloadForm == .compact {
+                // It has a value that would change if it were parsed, such as a huge number.
+                setting.data.payload = JSON.oneLine(sent)
+            }
         }
         let size = setting.data.byteCount
         guard size > TimerData.byteLimit else { return setting }

@@ -117,7 +117,7 @@ extension TimerService {
     ) async throws(Problem) -> TimerRecord? {
         let response = try await changeTimers(of: name) { spec, job in
             guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
-            progress = Progress(job: job)
+            progress = Progress(job: job.uid)
             try await verify(delivery, by: hook, in: name.tenant)
             let hasOldMembers = await !fleet.remainingMembers(lacking: .extendedHooks).isEmpty
             var evaluation = delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers)

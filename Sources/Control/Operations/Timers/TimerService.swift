@@ -60,8 +60,13 @@ package struct TimerService: OperationService {
         let firstToken = requestToken ?? SecureRandom.seed()
         let job = caller.job(name)
         var changes: [TimerChange] = []
-        let responses = try await changeTimers(of: job, as: caller, posting: writes) { spec, _ in
-            let context = TimerContext(job: name, spec: spec, now: now, link: link, builds: builds)
+        let responses = try await changeTimers(of: job, as: caller, posting: writes) {
+            spec,
+            record in
+            var context = TimerContext(job: name, spec: spec, now: now, link: link, builds: builds)
+            if items.contains(where: { $0.request.payload != nil }) {
+                context.payloadForm = try await timerBatcher.payloadForm(of: record)
+            }
             changes = try items.enumerated().map { index, item in
                 let own = firstToken &+ UInt64(index)
                 do throws(Problem) {
@@ -128,7 +133,7 @@ package struct TimerService: OperationService {
         of key: ObjectKey,
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
-        _ changes: (JobSpec, UID) async throws -> [TimerChange]
+        _ changes: (JobSpec, ObjectRecord) async throws -> [TimerChange]
     ) async throws(Problem) -> [TimerResponse] {
         var responses: [TimerResponse] = []
         for attempt in 0..<4 {
@@ -139,7 +144,7 @@ package struct TimerService: OperationService {
                 record = try await accessibleJob(key, as: caller, fromReplica: attempt == 0)
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
-                let all = try await convertingErrors { try await changes(spec, record.uid) }
+                let all = try await convertingErrors { try await changes(spec, record) }
                 wanted = Array(all.dropFirst(responses.count))
                 guard try await editor.restoreProblem() == nil else {
                     throw Problems.timers.timersBeingRestored()

@@ -1,0 +1,113 @@
+// Decides which jobs get their timers' payloads in the compact form of release 0.3.0.
+
+internal import Gossip
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// How the JSON of a timer's payload reaches its task.
+enum PayloadForm: String, Sendable {
+    /// Byte for byte, as the caller sent it.
+    case exact
+    /// On one line, without blanks and with sorted members.
+    case compact
+}
+
+/// Keeps the compact form for jobs that were last saved before release 0.4.0, whose tasks may read
+/// only one line.
+///
+/// A job does not say which release saved it, and older members refuse one with an unknown field.
+/// So the ledger has the cluster's default form, and, where that is `compact`, an entry for each
+/// job that has been saved since. A cluster that has run 0.4.0 has passed exact payloads to all its
+/// jobs, and keeps doing so.
+package struct PayloadForms: OperationService {
+    private static let defaultKey = LedgerKind.payloadDefault.prefix
+    private static let objectsAtOnce = 200
+
+    package let editor: Editor
+
+    /// Records the cluster's default form, unless a member has done so.
+    ///
+    /// Call it before writing or pruning a ``NodeProfile``, which is the only trace of 0.4.0.
+    package func recordDefault() async throws(Problem) { _ = try await defaultForm() }
+
+    /// Makes `compact` the default if the backup that is being restored is from before 0.4.0.
+    ///
+    /// Later backups bring their own default, or have none and keep this cluster's.
+    func adoptDefault(ofBackupFrom release: String?) async throws(Problem) {
+        guard let release = release.flatMap(Release.init),
+            release < ClusterFeature.exactPayloads.since
+        else { return }
+        try await ledger.post([.setting(Self.defaultKey, to: Self.value(of: .compact))])
+    }
+
+    /// The form in which `job` gets the payloads of the timers that are set now.
+    func form(of job: UID) async throws(Problem) -> PayloadForm {
+        guard try await defaultForm() == .compact else { return .exact }
+        return try await ledger.value(Self.key(of: job)) == nil ? .compact : .exact
+    }
+
+    /// The warning for whoever saves `spec` over `present`, if that changes the form.
+    func warnings(
+        forSaving spec: JobSpec,
+        over present: ObjectRecord?
+    ) async throws(Problem) -> [Reason] {
+        guard let present, let old = present.jobSpec, old.timers != nil, old.takesPayload,
+            spec.timers != nil, spec != old,
+            try await form(of: present.uid) == .compact
+        else { return [] }
+        return [Reasons.warnings.payloadNowExact()]
+    }
+
+    /// The writes, for the commit of `steps`, that give the jobs which they save the exact form.
+    func writes(
+        for steps: [Editor.Replacement],
+        by caller: Caller
+    ) async throws(Problem) -> [LedgerWrite] {
+        let writes = steps.compactMap { edit, former -> LedgerWrite? in
+            let key = Self.key(of: former?.uid ?? edit.uid)
+            let old = former?.jobSpec.flatMap { $0.timers == nil ? nil : $0 }
+            guard let new = edit.job?.spec, new.timers != nil else {
+                return old == nil ? nil : .remove(key)
+            }
+            // Nobody would read the warning about a job that an application's code changes.
+            if let old, caller.role == .worker || new == old { return nil }
+            return .setting(key, to: Self.value(of: .exact))
+        }
+        guard !writes.isEmpty, try await defaultForm() == .compact else { return [] }
+        return writes
+    }
+
+    private func defaultForm() async throws(Problem) -> PayloadForm {
+        try await Ledger.retrying {
+            if let stored = try await ledger.value(Self.defaultKey) {
+                return stored == Self.value(of: .compact) ? .compact : .exact
+            }
+            let form: PayloadForm = try await isFromEarlierRelease() ? .compact : .exact
+            try await ledger.replace(Self.defaultKey, nil, by: Self.value(of: form))
+            return form
+        }
+    }
+
+    /// Whether the store has jobs, and no node of release 0.4.0 or later has run on it.
+    private func isFromEarlierRelease() async throws(Problem) -> Bool {
+        let profiles = LedgerRange(under: LedgerKind.nodeProfile.prefix)
+        guard try await ledger.entries(in: profiles, limit: 1).isEmpty else { return false }
+        var last: ObjectKey?
+        repeat {
+            let page = try await withStore {
+                try await $0.snapshot(after: last, limit: Self.objectsAtOnce).records
+            }
+            if page.contains(where: { $0.key.kind == .job }) { return true }
+            last = page.last?.key
+        } while last != nil
+        return false
+    }
+
+    private static func key(of job: UID) -> String { LedgerKind.payloadForm.key(job.text) }
+    private static func value(of form: PayloadForm) -> Value { .string(form.rawValue) }
+}
+
+extension OperationService {
+    package var payloadForms: PayloadForms { PayloadForms(editor: editor) }
+}

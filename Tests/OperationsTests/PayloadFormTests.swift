@@ -1,0 +1,129 @@
+import API
+import LockLease
+import Manifests
+import StoreFixtures
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `A job that an earlier release has saved` {
+    private static let indented = "{\n  \"to\": \"a b\",\n  \"amount\": 1.50\n}"
+    private static let compact = #"{"amount":1.5,"to":"a b"}"#
+    private static let spec: Value = ["shell": "cat", "timers": [:]]
+    private static let admin = Caller(
+        name: "root",
+        tenant: "acme",
+        role: .admin,
+        clusterRole: .admin
+    )
+
+    private let shop: Workshop
+
+    /// Commits the job `old` as releases up to 0.4.0 did, which was without any ledger entry.
+    init() async throws {
+        shop = try Workshop()
+        let editor = shop.operations.editor
+        let job = Job(spec: try await editor.spec(Self.spec, tenant: "acme"))
+        let edit = Editor.put(job, as: Caller.editor.job("old"), expecting: .absent)
+        _ = try await editor.commit([edit], as: .editor)
+    }
+
+    /// The payload that the task of a new timer gets.
+    private func received(
+        _ text: String = indented,
+        by job: String = "old",
+        in other: Workshop? = nil
+    ) async throws -> String {
+        let timers = (other ?? shop).operations.timers
+        var request = TimerRequest()
+        request.delay = .seconds(60)
+        request.payload = .verbatim(text)
+        let key = RequestID.random.text
+        _ = try await timers.changeTimers(of: job, [TimerItem(.set, key, request)], as: .editor)
+        return try await timers.timer(key, of: job, as: .editor).plan.data.payload
+    }
+
+    @Test(arguments: [
+        (indented, compact),
+        ("[\n 0.12345678901234567890123\n]", "[0.12345678901234567890123]"),
+        ("[\n12345678901234567890123\n]", "[12345678901234567890123]"),
+    ])
+    func `gets a payload on one line, with all its digits`(
+        sent: String,
+        wanted: String
+    ) async throws {
+        #expect(try await received(sent) == wanted)
+    }
+
+    @Test func `gets it as it was sent if the cluster has already passed exact payloads`()
+        async throws
+    {
+        try await shop.store.post([NodeProfile.blank.write(for: SessionID(1))])
+        #expect(try await received() == Self.indented)
+        try await shop.store.pruneNodeProfiles()
+        let edited = try await shop.operations.jobs
+            .patchJob("old", with: ["timeout": "1m"], expecting: .anything, as: .editor)
+        #expect(edited.warnings.isEmpty)
+        #expect(try await received() == Self.indented)
+    }
+
+    @Test func `keeps one line through all that does not edit its spec`() async throws {
+        let operations = shop.operations
+        try await operations.payloadForms.recordDefault()
+        try await shop.store.post([NodeProfile.blank.write(for: SessionID(1))])
+        _ = try await operations.pauses.pause("old", as: .editor)
+        let saved = try await operations.jobs
+            .replace("old", with: Self.spec, expecting: .anything, as: .editor)
+        #expect(saved.warnings.isEmpty)
+        _ = try await operations.renames.renameJob("old", to: "renamed", as: .editor)
+        try await shop.make("new", Self.spec)
+        #expect(try await received(by: "renamed") == Self.compact)
+        #expect(try await received(by: "new") == Self.indented)
+    }
+
+    @Test(arguments: ["patch", "replace", "apply"])
+    func `says at its next edit that this changes`(way: String) async throws {
+        func edit(timeout: Value, _ intent: Intent) async throws -> Bool {
+            let (operations, spec) = (shop.operations, Self.spec.with(["timeout": timeout]))
+            let warnings =
+                switch way {
+                case "patch":
+                    try await operations.jobs
+                        .patchJob("old", with: spec, expecting: .anything, as: .editor, intent)
+                        .warnings
+                case "replace":
+                    try await operations.jobs
+                        .replace("old", with: spec, expecting: .anything, as: .editor, intent)
+                        .warnings
+                default:
+                    try await operations.manifests
+                        .apply([["name": "old", "spec": spec]], as: .editor, intent)
+                        .steps.flatMap(\.warnings)
+                }
+            return warnings.contains(Reasons.warnings.payloadNowExact())
+        }
+        #expect(try await edit(timeout: "1m", .dryRun))
+        #expect(try await received() == Self.compact)
+        #expect(try await edit(timeout: "1m", .once))
+        #expect(try await received() == Self.indented)
+        #expect(try await !edit(timeout: "2m", .once))
+        _ = try await shop.operations.jobs.remove("old", expecting: .anything, as: .editor)
+        #expect(try await shop.store.ledger(under: LedgerKind.payloadForm.prefix).isEmpty)
+    }
+
+    @Test(arguments: [("0.3.0", compact), ("0.4.0", indented), (rotaVersion, compact)])
+    func `is restored with the form that it had`(release: String, wanted: String) async throws {
+        let new = try Workshop()
+        try await new.operations.payloadForms.recordDefault()
+        let backup = try shop.operations.backups.backup(as: Self.admin)
+        let restore = try new.operations.backups.restore(as: Self.admin)
+        let mark = try await backup.begin()
+        try await restore.begin(mark, release: release)
+        if release == rotaVersion { try await restore.add(backup.ledger(after: "")) }
+        let objects = try await backup.objects(after: nil, since: mark.revision).objects
+        _ = try await restore.add(objects, from: mark)
+        _ = try await restore.finish(mark.id)
+        #expect(try await received(in: new) == wanted)
+    }
+}
