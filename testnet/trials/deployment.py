@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import java_library
-from cluster import ROOT, Cluster, eventually, free_port, is_listening
+from cluster import PROGRAMS, ROOT, Cluster, eventually, free_port, is_listening
 
 Process = subprocess.Popen[bytes]
 
@@ -94,8 +94,8 @@ class Deployment:
 
 
 @contextlib.contextmanager
-def deployment(store: str = "sqlite", nodes: int = 3) -> Iterator[Deployment]:
-    with Cluster(store, nodes=nodes) as cluster:
+def deployment(store: str = "sqlite", nodes: int = 3, masters: int = 1, programs: Path = PROGRAMS) -> Iterator[Deployment]:
+    with Cluster(store, nodes, masters, programs=programs) as cluster:
         site = Deployment(cluster)
         try:
             yield site
