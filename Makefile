@@ -13,8 +13,16 @@ build: packages ; ./testnet/build-programs
 test: ; ./testnet/test unit
 # Rota's own behaviour from end to end, and the console in a browser. It needs no root.
 test-e2e: ; ./testnet/test e2e
+# The part of test-e2e that CI runs for every commit, with tests of each guarantee in the README.
+test-commit: ; ./testnet/test e2e --commit
+# The rest of test-e2e: its slowest tests, and those of the tools.
+test-nightly: ; ./testnet/test e2e --nightly
+# The last release's own tests against today's programs, and an upgrade from it; PARTS=--help lists the parts.
+test-released: ; ./testnet/test released $(PARTS)
 # Other people's servers and clients, containers, full disks, Helm and the tar file; as root.
 test-system: ; ./testnet/test system
+# All that the tests need: the programs, the Swift tests, and a worker.
+build-tests: packages ; ./testnet/build-debug --product rotaPackageTests && ./testnet/build-debug --product protocol-worker
 # The benchmarks and tools, which the tests' build leaves out.
 build-tools: packages ; ./testnet/build-debug
 # Swift's format, the types of the console and of the Python client, all Java, and the scripts.
@@ -27,16 +35,18 @@ generated: ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift
 docs: ; ./packaging/manual
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
 tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
-# What CI runs, and then tsan.
-check: ; .ci/run && $(MAKE) tsan
+# What CI runs for every commit, and then the nightly parts: all other suites, the tools' build and tsan; as root.
+check: ; .ci/run all
 # A cluster on this machine.
 up: ; ./testnet/up
 # Ends that cluster.
 down: ; ./testnet/down
 # Installs the Debian packages that a build needs, or names them if you are not root.
 packages: ; @./testnet/packages
+# The same for lint and the tests of every commit.
+ci-packages: ; @./testnet/packages @lint @e2e
 # Removes all that was built.
-clean: ; rm -rf .build .build-tsan .build-fuzz bin dist clients/java/target
+clean: ; rm -rf .build .build-tsan .build-fuzz .build-released bin dist clients/java/target
 
 ## Releases
 

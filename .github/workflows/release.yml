@@ -8,8 +8,8 @@ permissions:
   contents: read
 
 jobs:
-  ci:
-    uses: ./.github/workflows/ci.yml
+  check:
+    uses: ./.github/workflows/check.yml
 
   build:
     runs-on: ubuntu-latest
@@ -32,7 +32,7 @@ jobs:
           path: dist
 
   draft:
-    needs: [ci, build]
+    needs: [check, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write

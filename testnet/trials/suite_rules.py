@@ -1,4 +1,4 @@
-"""The pytest plugin with the rules of all three suites: which tests run, in what order and process, and what a skip means."""
+"""The pytest plugin with the rules of all suites: which tests run, in what order and process, and what a skip means."""
 
 import os
 import signal
@@ -10,10 +10,13 @@ import pytest
 pytest.register_assert_rewrite("browser", "cluster", "far_store", "old_data_site", "scope_pairs", "scope_probes", "troubles", "watched")
 
 from cluster import Cluster  # noqa: E402
+from nightly import NIGHTLY, REPEATED_NIGHTLY  # noqa: E402
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--full", action="store_true", help="run the long forms of tests, and those that are marked full")
+    parser.addoption("--commit", action="store_true", help="run only the tests that CI runs for every commit")
+    parser.addoption("--nightly", action="store_true", help="run only the tests that --commit leaves out")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -24,9 +27,16 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
-    if not config.getoption("--full"):
-        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("full")])
-        items[:] = [item for item in items if not item.get_closest_marker("full")]
+    def is_wanted(item: pytest.Function) -> bool:
+        if item.get_closest_marker("full") and not config.getoption("--full"):
+            return False
+        name = item.nodeid.removeprefix("testnet/trials/e2e/")
+        if config.getoption("--nightly"):
+            return name.startswith(NIGHTLY + REPEATED_NIGHTLY)
+        return not (config.getoption("--commit") and name.startswith(NIGHTLY))
+
+    config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
+    items[:] = filter(is_wanted, items)
     items.sort(key=lambda item: not item.get_closest_marker("slow"))
     for item in items:
         if config.getoption("--full"):

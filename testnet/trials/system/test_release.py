@@ -9,6 +9,7 @@ import tempfile
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 import yaml
@@ -24,11 +25,22 @@ def test_actionlint_accepts_the_workflows() -> None:
     assert WORKFLOWS and subprocess.run([conda_tools.find("actionlint", "actionlint"), *WORKFLOWS], cwd=ROOT).returncode == 0
 
 
-def test_the_workflow_has_the_targets_of_the_local_script() -> None:
-    jobs = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())["jobs"]
-    hosted = " ".join(jobs["check"]["strategy"]["matrix"]["targets"]).split()
-    local = re.findall(r"\bcheck ([\w-]+)", (ROOT / ".ci/run").read_text())
-    assert sorted(hosted) == sorted(local) and {"lint", "test", "test-e2e", "test-system"} <= set(hosted)
+def workflow(name: str) -> Any:
+    return yaml.load((ROOT / f".github/workflows/{name}.yml").read_text(), yaml.BaseLoader)
+
+
+def test_each_commit_gets_the_parts_of_the_local_script_and_one_build() -> None:
+    jobs = workflow("ci")["jobs"]
+    hosted = [part for job in jobs.values() for step in job["steps"] for part in re.findall(r"^\.ci/run ([\w-]+)", step.get("run", ""))]
+    local = re.findall(r"^commit=\((.*)\)", (ROOT / ".ci/run").read_text(), re.M)[0].split()
+    assert sorted(hosted + jobs["test"]["strategy"]["matrix"]["part"]) == sorted(local)
+    assert jobs["test"]["needs"] == "build" and jobs["test"]["env"] == {"ROTA_PROGRAMS": ".build/debug"}
+
+
+def test_the_full_check_runs_every_night_and_before_a_release() -> None:
+    check, release = workflow("check"), workflow("release")["jobs"]
+    assert "schedule" in check["on"] and {"run": "make check"} in check["jobs"]["check"]["steps"]
+    assert release["check"]["uses"].endswith("/check.yml") and "check" in release["draft"]["needs"]
 
 
 def test_only_a_published_release_is_pushed() -> None:
