@@ -1,13 +1,15 @@
 import API
 import CronEval
 import Fields
+import LockLease
 import Manifests
 import MemberAPI
-import Operations
 import Platform
+import TestSupport
 import Testing
 import Vocabulary
 
+@testable import Operations
 @testable import Verdicts
 @testable import Master
 
@@ -121,6 +123,34 @@ import Vocabulary
             )
             #expect(WhyQuestion(asked, at: now, along: timeline, within: skip).at == wanted)
         }
+    }
+
+    @Test func `is answered by a master with the help of the recorded skip`() async throws {
+        var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 * * * *")
+        spec.rules.jitter = .seconds(1_800)
+        var job = Job(spec: spec)
+        for day in 2...9 {
+            job = try job.paused(reason: "", at: at("2100-01-0\(day)T01:00:00Z"))
+                .resumed(at: at("2100-01-0\(day)T02:00:00Z"))
+        }
+        let (asked, key) = (
+            "2100-01-01T06:00:00Z", ObjectKey(tenant: "default", kind: .job, name: "j")
+        )
+        let skip = try SkipRange(
+            from: at("2100-01-01T05:00:00Z"),
+            through: at("2100-01-01T08:00:00Z"),
+            count: 3,
+            reason: .paused
+        )
+        let yard = try await ClusterYard()
+        try await yard.store.restore(past: [.skipped(UID("u"), key, skip)])
+        let edit = ObjectEdit(key: key, expecting: .absent, uid: UID("u"), change: .storing(job))
+        _ = try await yard.store.commit([edit], id: .random, author: "li")
+        try await requireEventually { try await yard.names() == ["j"] }
+        #expect(
+            try await yard.ask("GET", "/v1/jobs/j/why?at=\(asked)").document.text("at") == asked
+        )
+        try await yard.end()
     }
 
     @Test func `means the whole second itself if the job is due then and again within it`() throws {

@@ -20,9 +20,10 @@ import Vocabulary
 
     private let shop: Workshop
 
-    /// Commits the job `old` as releases up to 0.4.0 did, which was without any ledger entry.
+    /// Commits the job `old` as releases up to 0.4.0 did, in a cluster that has had a node.
     init() async throws {
         shop = try Workshop()
+        try await shop.store.post([.put(MessageKeys.notifier, Array("{}".utf8))])
         let editor = shop.operations.editor
         let job = Job(spec: try await editor.spec(Self.spec, tenant: "acme"))
         let edit = Editor.put(job, as: Caller.editor.job("old"), expecting: .absent)
@@ -65,6 +66,19 @@ import Vocabulary
         let edited = try await shop.operations.jobs
             .patchJob("old", with: ["timeout": "1m"], expecting: .anything, as: .editor)
         #expect(edited.warnings.isEmpty)
+        #expect(try await received() == Self.indented)
+    }
+
+    @Test func `gets it as it was sent if no node has ever run`() async throws {
+        try await shop.store.post([.remove(MessageKeys.notifier)])
+        #expect(try await received() == Self.indented)
+    }
+
+    @Test func `says that this changes when it is brought back after its deletion`() async throws {
+        let jobs = shop.operations.jobs
+        _ = try await jobs.remove("old", expecting: .anything, as: .editor)
+        let restored = try await jobs.rollBack("old", to: "1", as: .editor)
+        #expect(restored.warnings == [Reasons.warnings.payloadNowExact()])
         #expect(try await received() == Self.indented)
     }
 
@@ -120,10 +134,14 @@ import Vocabulary
         let restore = try new.operations.backups.restore(as: Self.admin)
         let mark = try await backup.begin()
         try await restore.begin(mark, release: release)
-        if release == rotaVersion { try await restore.add(backup.ledger(after: "")) }
+        if release == rotaVersion {
+            try await restore.add(backup.ledger(after: "") + backup.additionalEntries())
+        }
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         _ = try await restore.add(objects, from: mark)
         _ = try await restore.finish(mark.id)
         #expect(try await received(in: new) == wanted)
+        // A backup must be possible in a store that is full.
+        #expect(try await shop.store.ledger(LedgerKind.payloadDefault.prefix) == nil)
     }
 }

@@ -56,3 +56,9 @@ def shows(shown: list[str], printed: str) -> bool:
     """Whether the lines stand in the output in this order; `…` is anything, and so are a port and the width of a gap."""
     patterns = [re.sub(r"(\\ )+", r" +", re.escape(line.strip())).replace("…", ".*").replace("8480", r"\d+") for line in shown]
     return bool(re.search(r"(?s:.*?)".join(patterns), printed))
+
+
+def commands_in(help_text: str) -> list[str]:
+    """The commands and groups that the help of a program, or of one of its groups, lists."""
+    listed = "".join(re.findall(r"^(?:Commands|Other commands):\n((?:  .*\n)+)", help_text, re.M))
+    return re.findall(r"^  ([a-z][a-z-]*) ", listed, re.M)

@@ -16,7 +16,7 @@ from nightly import NIGHTLY, REPEATED_NIGHTLY  # noqa: E402
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--full", action="store_true", help="run the long forms of tests, and those that are marked full")
     parser.addoption("--commit", action="store_true", help="run only the tests that CI runs for every commit")
-    parser.addoption("--nightly", action="store_true", help="run only the tests that --commit leaves out")
+    parser.addoption("--nightly", action="store_true", help="run the tests that --commit leaves out, and all of the console's")
 
 
 def pytest_configure(config: pytest.Config) -> None:

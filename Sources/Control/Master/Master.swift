@@ -145,7 +145,10 @@ package struct Master: Sendable {
             group.addTask { await watchTimeZones() }
             // Doing this before the first job is added spares a new cluster an entry for each job.
             group.addTask {
-                await bestEffort { try await context.operations.payloadForms.recordDefault() }
+                do { try await context.operations.payloadForms.recordDefault() } catch {
+                    // Whoever needs the default next records it.
+                    context.log.warning("payload-form.unrecorded", ["error": "\(error)"])
+                }
             }
             group.addTask { await context.nodeWatch.run(context) }
             group.addTask {

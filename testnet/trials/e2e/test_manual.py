@@ -9,7 +9,7 @@ from functools import cache
 from typing import Any
 
 from cluster import PROGRAMS, ROOT, Cluster
-from manual import FENCE, Page
+from manual import FENCE, Page, commands_in
 
 FLAG = re.compile(r"(?<![\w-])--[a-z][a-z0-9-]*")
 VARIABLE = re.compile(r"\bROTA_[A-Z_]*[A-Z]\b")
@@ -52,9 +52,8 @@ class Help:
 @cache
 def help_of(*path: str) -> Help:
     text = subprocess.run([PROGRAMS / path[0], *path[1:], "--help"], capture_output=True, text=True, check=True).stdout
-    listed = re.findall(r"^(?:Commands|Other commands):\n((?:  .*\n)+)", text, re.M)
     flags = re.findall(r"^ {2,6}(?:-\w, )?(--[a-z0-9-]+)", text, re.M)
-    return Help(set(flags), set(re.findall(r"^  ([a-z][a-z-]*) ", "".join(listed), re.M)))
+    return Help(set(flags), set(commands_in(text)))
 
 
 def commands_below(*path: str) -> Iterator[tuple[str, ...]]:

@@ -20,6 +20,7 @@ from released_rules import Differences
 
 from cluster import PROGRAMS, ROOT, Cluster
 from last_release import NAMES, RELEASED_PROGRAMS, SOURCE
+from manual import commands_in
 
 pytestmark = pytest.mark.xdist_group("interfaces")
 # Something that a program can rely on, and its value.
@@ -100,8 +101,7 @@ class Build:
     def commands(self, *path: str) -> list[tuple[tuple[str, ...], str]]:
         """Each command and group below `path`, with its help."""
         text = self.run(*path, "--help").stdout
-        listed = "".join(re.findall(r"^(?:Commands|Other commands):\n((?:  .*\n)+)", text, re.M))
-        return [(path, text), *(found for word in re.findall(r"^  ([a-z][a-z-]*) ", listed, re.M) for found in self.commands(*path, word))]
+        return [(path, text), *(found for word in commands_in(text) for found in self.commands(*path, word))]
 
     def get(self, member: str, path: str) -> str:
         response = self.cluster.session.get(self.cluster.url_of(member) + path)

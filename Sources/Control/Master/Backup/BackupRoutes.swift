@@ -68,7 +68,7 @@ struct BackupRoutes: RouteGroup {
         case .ledger(let key):
             var entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
-            if next == nil { entries = try await backup.droppedWorkEntries() }
+            if next == nil { entries = try await backup.additionalEntries() }
             let page = BackupContents { $0.ledger = BackupCodec.text(of: entries) }
             return (page, next ?? .timers(after: nil))
         case .timers(let last):

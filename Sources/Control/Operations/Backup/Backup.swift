@@ -41,7 +41,6 @@ package struct Backup: OperationService {
         if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
-        try await payloadForms.recordDefault()
         let revision = try await editor.storeRevision()
         return BackupIdentity(id: RequestID.random.text, createdAt: clock.now, revision: revision)
     }
@@ -143,11 +142,16 @@ package struct Backup: OperationService {
         return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
     }
 
+    /// The entries that the restored cluster needs besides those of this cluster's ledger.
+    package func additionalEntries() async throws(Problem) -> [LedgerEntry] {
+        try await droppedWorkEntries() + payloadForms.unrecordedDefault()
+    }
+
     /// Entries for the restored cluster that name the jobs with waiting starts or failure
     /// incidents.
     ///
     /// A backup contains neither, so these entries tell the operator what the restore has lost.
-    package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
+    private func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
         let waiting = try await convertingErrors {
             // One job's backlog could fill the capped first list, so also get one start per job.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))

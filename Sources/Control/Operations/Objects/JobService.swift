@@ -126,17 +126,29 @@ package struct JobService: OperationService {
             } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
         if present == nil { job.applySet = former?.head.applySet }
         let edit = Editor.put(job, as: key, expecting: expecting)
-        return try await save(edit, of: spec, over: present, as: caller, intent)
+        return try await save(
+            edit,
+            of: spec,
+            over: present,
+            isRestored: former != nil,
+            as: caller,
+            intent
+        )
     }
 
     private func save(
         _ edit: ObjectEdit,
         of spec: JobSpec,
         over present: ObjectRecord?,
+        isRestored: Bool = false,
         as caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> WrittenObject {
-        let warnings = try await payloadForms.warnings(forSaving: spec, over: present)
+        let warnings = try await payloadForms.warnings(
+            forSaving: spec,
+            over: present,
+            isRestored: isRestored
+        )
         let record = try await editor.change(edit, as: caller, intent)
         return WrittenObject(record: record, isNew: present == nil, warnings: warnings)
     }

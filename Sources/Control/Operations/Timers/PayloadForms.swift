@@ -1,5 +1,6 @@
 // Decides which jobs get their timers' payloads in the compact form of release 0.3.0.
 
+internal import Documents
 internal import Gossip
 internal import LockLease
 internal import Manifests
@@ -31,6 +32,13 @@ package struct PayloadForms: OperationService {
     /// Call it before writing or pruning a ``NodeProfile``, which is the only trace of 0.4.0.
     package func recordDefault() async throws(Problem) { _ = try await defaultForm() }
 
+    /// The default form as an entry for a backup, if no member could record it yet.
+    func unrecordedDefault() async throws(Problem) -> [LedgerEntry] {
+        guard try await ledger.bytes(Self.defaultKey) == nil else { return [] }
+        let value = Self.value(of: try await inferredDefault())
+        return [LedgerEntry(key: Self.defaultKey, value: JSON.bytes(value))]
+    }
+
     /// Makes `compact` the default if the backup that is being restored is from before 0.4.0.
     ///
     /// Later backups bring their own default, or have none and keep this cluster's.
@@ -48,15 +56,23 @@ package struct PayloadForms: OperationService {
     }
 
     /// The warning for whoever saves `spec` over `present`, if that changes the form.
+    ///
+    /// A deleted job that `isRestored` may have had either form.
     func warnings(
         forSaving spec: JobSpec,
-        over present: ObjectRecord?
+        over present: ObjectRecord?,
+        isRestored: Bool = false
     ) async throws(Problem) -> [Reason] {
-        guard let present, let old = present.jobSpec, old.timers != nil, old.takesPayload,
-            spec.timers != nil, spec != old,
-            try await form(of: present.uid) == .compact
-        else { return [] }
-        return [Reasons.warnings.payloadNowExact()]
+        guard spec.timers != nil else { return [] }
+        let wasCompact: Bool
+        if let present, let old = present.jobSpec {
+            guard old.timers != nil, old.takesPayload, spec != old else { return [] }
+            wasCompact = try await form(of: present.uid) == .compact
+        } else {
+            guard isRestored, spec.takesPayload else { return [] }
+            wasCompact = try await defaultForm() == .compact
+        }
+        return wasCompact ? [Reasons.warnings.payloadNowExact()] : []
     }
 
     /// The writes, for the commit of `steps`, that give the jobs which they save the exact form.
@@ -80,28 +96,38 @@ package struct PayloadForms: OperationService {
 
     private func defaultForm() async throws(Problem) -> PayloadForm {
         try await Ledger.retrying {
-            if let stored = try await ledger.value(Self.defaultKey) {
-                return stored == Self.value(of: .compact) ? .compact : .exact
+            if let stored = try await ledger.bytes(Self.defaultKey) {
+                let form = editor.store.decoded(stored, at: Self.defaultKey) { bytes in
+                    guard let form = try JSON.parse(bytes).string.flatMap(PayloadForm.init) else {
+                        throw UnreadableValue()
+                    }
+                    return form
+                }
+                // The status lists the unreadable entry, and no payload is altered meanwhile.
+                return form ?? .exact
             }
-            let form: PayloadForm = try await isFromEarlierRelease() ? .compact : .exact
+            let form = try await inferredDefault()
             try await ledger.replace(Self.defaultKey, nil, by: Self.value(of: form))
             return form
         }
     }
 
-    /// Whether the store has jobs, and no node of release 0.4.0 or later has run on it.
-    private func isFromEarlierRelease() async throws(Problem) -> Bool {
+    /// Returns `compact` if the store has jobs, and only nodes before 0.4.0 have run on it.
+    private func inferredDefault() async throws(Problem) -> PayloadForm {
         let profiles = LedgerRange(under: LedgerKind.nodeProfile.prefix)
-        guard try await ledger.entries(in: profiles, limit: 1).isEmpty else { return false }
+        // The first node of every release becomes the notifier.
+        guard try await ledger.entries(in: profiles, limit: 1).isEmpty,
+            try await ledger.bytes(MessageKeys.notifier) != nil
+        else { return .exact }
         var last: ObjectKey?
         repeat {
             let page = try await withStore {
                 try await $0.snapshot(after: last, limit: Self.objectsAtOnce).records
             }
-            if page.contains(where: { $0.key.kind == .job }) { return true }
+            if page.contains(where: { $0.key.kind == .job }) { return .compact }
             last = page.last?.key
         } while last != nil
-        return false
+        return .exact
     }
 
     private static func key(of job: UID) -> String { LedgerKind.payloadForm.key(job.text) }
