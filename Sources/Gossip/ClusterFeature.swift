@@ -95,6 +95,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case containerOptions
     /// `keep_failed` of Pod tasks.
     case keptPods
+    /// `node_loss: never`.
+    case forbiddenRepetition
 
     package var since: Release {
         switch self {
@@ -108,6 +110,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
+        case .forbiddenRepetition: Release(0, 5, 0)
         }
     }
 
@@ -124,7 +127,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters, .containerOptions, .keptPods:
+            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition:
             false
         }
     }

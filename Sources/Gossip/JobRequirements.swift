@@ -52,6 +52,7 @@ extension ClusterFeature {
         case .cycles: job.hasCycleOrAnchor
         case .extendedPatterns: job.hasNewerPatterns
         case .containers: job.hasContainer || job.pod != nil
+        case .forbiddenRepetition: job.nodeLoss == .never
         case .keptPods: job.pod?.keepFailed != nil
         case .extendedPlaceholders: job.hasNewerNames
         case .jsonNames: job.hasJSONNames

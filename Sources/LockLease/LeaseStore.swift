@@ -18,8 +18,7 @@ internal import Platform
 /// 2. ``StoreError/unknown(_:)`` is not ``StoreError/unavailable(_:)``: a retry with the same
 ///    request id returns the first outcome.
 /// 3. A claim fails with ``StoreError/sessionLost`` unless the session is live at the commit. A
-///    finish is accepted under the run's own fencing token and session while the run is open, which
-///    is until the session is taken over.
+///    finish is accepted under the run's own fencing token and session only.
 /// 4. A job's fencing tokens strictly increase in commit order, even across deletion and
 ///    re-creation.
 /// 5. ``expire(_:observed:)`` succeeds only on the observed beat; a renewal in between defeats it.
@@ -194,7 +193,8 @@ package protocol LeaseStore: Sendable {
     /// Closes runs, and writes their outcomes and the resulting triggers in one commit.
     ///
     /// Repeating a report returns the same result. Failures and losses count against separate
-    /// limits. A run with a kill order is never retried, however it ended.
+    /// limits. A run with a kill order is never retried, however it ended. The report of a run that
+    /// was taken over replaces the loss, unless another attempt or job has acted on that.
     func finish(
         _ session: SessionID,
         completions: [Completion]
@@ -322,7 +322,8 @@ package protocol LeaseStore: Sendable {
     /// `limit` commits.
     ///
     /// Events are written in the transaction that causes them. A run is claimed once and ends once,
-    /// in this order. Returns `nil` if the events right after `position` were pruned, or a restored
+    /// in this order; only a lost run can end again, when its node's report replaces the loss.
+    /// Returns `nil` if the events right after `position` were pruned, or a restored
     /// store has been accepted since; in that case list the runs and resume from ``eventHead()``.
     func events(
         after position: EventPosition,

@@ -313,13 +313,15 @@ package struct Completion: Equatable, Sendable {
     package let fence: FencingToken
     package var state: RunState
     package let exit: ExitStatus?
-    package let ending: RunEnding
+    package var ending: RunEnding
     /// How long to wait before the next attempt, if the job's policy allows one.
     ///
     /// The node picks the random delay; the store decides whether there is a next attempt.
     package let retryDelay: Duration
     /// Whether further attempts are ruled out, regardless of the job's policy.
     package var isFinal = false
+    /// For a scheduled run, how late it may start again if its task never began.
+    package var lateStartLimit: LateStartLimit?
     /// Whether the run's Pod is gone or can never start, so that there is none to take over.
     package var hasNoPod = false
     /// The values that the task printed with `::set`, for downstream jobs.

@@ -13,5 +13,5 @@ package final class ReportedRun: Sendable {
     }
 
     /// Whether the job would run this again if the node were declared lost now.
-    var isRepeatedIfLost: Bool { order.spec.nodeLoss != .lost }
+    var isRepeatedIfLost: Bool { order.spec.nodeLoss.limit > 0 }
 }

@@ -10,6 +10,8 @@ package import Vocabulary
 /// can be relied on. All waiting is bounded. Otherwise a run ends with its main process: leftover
 /// processes may print briefly and are then ended, unless the job waits for or leaves them.
 package struct RunMachine: Equatable, Sendable {
+    static let forever = Duration.seconds(100 * 365 * 86_400)
+
     private enum Phase: Equatable {
         case idle
         case starting
@@ -29,7 +31,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     /// Why Rota ends the run; `sessionLost` means that other nodes may take this one for dead.
-    private enum Stop: Equatable {
+    enum Stop: Equatable {
         case timeout(Duration)
         case killed(by: String)
         case sessionLost
@@ -37,20 +39,20 @@ package struct RunMachine: Equatable, Sendable {
         case runnerEnded
     }
 
-    private let rules: Rules
+    let rules: Rules
     private var phase = Phase.idle
     /// The first reason to stop the run; set only if the main process was still running.
-    private var stop: Stop?
+    private(set) var stop: Stop?
     /// Whether a kill or a timeout has occurred, even if another cause came first.
     private(set) var isKilledOrTimedOut = false
     /// How long the task was given between TERM and KILL.
-    private var givenGrace: Duration?
+    private(set) var givenGrace: Duration?
     /// The grace of a stop that came while the task was being started.
     private var pendingGrace: Duration?
     private var timeoutAt: MonotonicInstant?
     private var shutdownAt: MonotonicInstant?
     private var nextPoll: MonotonicInstant?
-    private var ending: Ending?
+    private(set) var ending: Ending?
     /// Whether the run's Pod may have started, as ``PodMachine`` reports before each event.
     package var mayPodHaveStarted = false
     /// Why the Pod's log was not read; the run's reason says so, which makes a cleanup keep it.
@@ -63,10 +65,10 @@ package struct RunMachine: Equatable, Sendable {
     /// Whether all of the run's processes have exited.
     private var isTreeGone = false
     private var isOutputClosed = false
-    private var ignoredTerm = false
-    private var survivedKill = false
+    private(set) var ignoredTerm = false
+    private(set) var survivedKill = false
     /// The message about processes that were left behind.
-    private var leftoverNote: String?
+    private(set) var leftoverNote: String?
 
     package init(_ rules: Rules) {
         self.rules = rules
@@ -332,138 +334,9 @@ package struct RunMachine: Equatable, Sendable {
         phase = .finished
         hasNoPod = ending == .vanished
         if case .disrupted = ending { hasNoPod = true }
-        let (state, reason) = verdict
-        let isLostInApp = state == .lost && rules.isRemote
-        let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
-        let unread = podLogError.map {
-            Reasons.endings.podLogUnread(status?.description ?? "an error", $0)
-        }
-        let notes: [Reason?] = [
-            unread == reason ? nil : unread,
-            ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
-            state == .lost && !isKilledOrTimedOut ? rules.lossAdvice : nil,
-            remoteUnconfirmedEnd?.note,
-            isLostInApp && stop != nil && hasHandlerStopped
-                ? Reasons.endings.handlerStopped() : nil,
-            leftoverNote.map(Reason.relaying),
-            survivedKill ? Reasons.endings.survivedKill() : nil,
-        ]
-        let whole = notes.reduce(RunEnding(reason)) { $0.adding(note: $1) }.reason
-        let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
         // Masters of earlier releases look for this line in the log of a lost run.
         let logLines = remoteUnconfirmedEnd?.note.map { [Action.note($0.text)] } ?? []
-        return logLines + [.finish(state, status, RunEnding(whole, unconfirmedEnd: unconfirmed))]
-    }
-}
-
-// MARK: Verdicts
-
-extension RunMachine {
-    static let forever = Duration.seconds(100 * 365 * 86_400)
-
-    private var status: ExitStatus? {
-        switch ending {
-        case .exit(let status), .limited(let status, _), .unread(let status, _): status
-        case .disrupted(let status, _): status
-        case .judged(let status, failure: _), .overdue(let status, _): status
-        case .failed, .noRows, .reported, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
-        }
-    }
-
-    /// Why the work may still be running on another machine, if it may.
-    private var remoteUnconfirmedEnd: UnconfirmedEnd? {
-        switch ending {
-        case .reported(let state, _): state == .lost ? .handlerSilent : nil
-        case .abandoned, .vanished, .unreachable: .serverSilent
-        case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, .disrupted, .unread,
-            nil:
-            nil
-        }
-    }
-
-    /// Whether the application has confirmed that its handler ended, with any outcome.
-    private var hasHandlerStopped: Bool {
-        switch ending {
-        case .cancelled, .judged: true
-        case .reported(let state, _): state != .lost
-        case .exit, .limited, .failed, .noRows, .abandoned, .overdue, .vanished, .unreachable,
-            .disrupted, .unread, nil:
-            false
-        }
-    }
-
-    private var verdict: (RunState, Reason?) {
-        // A run is not lost with its node if it never began, or if its handler completed it.
-        if case .reported(let reported, let why) = ending,
-            reported == .returned || reported.isSuccessful && !isKilledOrTimedOut,
-            stop.map(state) == .lost
-        {
-            return (reported, why)
-        }
-        if case .reported(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut
-        {
-            return (.failed, why)
-        }
-        if let stop {
-            if case .timeout = stop, let fallback = rules.approvalFallback {
-                return (fallback.verdict.0, .relaying(fallback.verdict.1))
-            }
-            guard ignoredTerm else { return (state(for: stop), reason(for: stop)) }
-            let note = Reasons.endings.termIgnored(givenGrace ?? rules.grace)
-            return (state(for: stop), reason(for: stop).adding(note: note))
-        }
-        if let status, rules.skips.contains(status), !hasNoPod {
-            return (.skipped, Reasons.endings.nothingToDo(status.description))
-        }
-        return switch ending {
-        case .noRows: (.skipped, Reasons.endings.noRows())
-        case .exit(.code(let code)): rules.verdict(forExitCode: code)
-        case .exit(.signal(let number)): (.failed, .relaying(rules.description(forSignal: number)))
-        case .exit(.httpStatus(let number)): verdict(forHTTPStatus: number)
-        case .reported(let state, let why): (state, why)
-        case .overdue(_, let limit): (.timedOut, reason(for: .timeout(limit)))
-        case .vanished: (.lost, Reasons.endings.podGone())
-        case .disrupted(_, let why): (.lost, why)
-        case .unread(let status, let why):
-            (.failed, Reasons.endings.podLogUnread(status.description, why))
-        case .cancelled(let why): (.lost, why)
-        case .unreachable(let why): (.lost, .relaying(why))
-        case .limited(_, let why), .failed(let why): (.failed, why)
-        case .abandoned(let why): (.failed, .relaying(why))
-        case .judged(_, failure: let why):
-            (why == nil ? .succeeded : .failed, why.map(Reason.relaying))
-        case nil: (.failed, Reasons.endings.neverStarted())
-        }
-    }
-
-    private func state(for stop: Stop) -> RunState {
-        switch stop {
-        case .timeout: .timedOut
-        case .killed: .killed
-        case .sessionLost, .shutdown, .runnerEnded: .lost
-        }
-    }
-
-    private func reason(for stop: Stop) -> Reason {
-        switch stop {
-        case .timeout(let limit): Reasons.endings.timedOut(limit)
-        // A decision on an approval ends its wait in the same way as a kill.
-        case .killed(let author) where rules.approvalFallback != nil:
-            Reasons.endings.waitEnded(author)
-        case .killed(let author): Reasons.endings.killed(author)
-        case .sessionLost: Reasons.endings.sessionLost()
-        case .shutdown: Reasons.endings.nodeStopped()
-        case .runnerEnded: Reasons.endings.runnerEnded()
-        }
-    }
-
-    private func verdict(forHTTPStatus number: Int) -> (RunState, Reason?) {
-        let expected = rules.expectedStatus
-        let ranges = expected.isEmpty ? [200...299] : expected
-        guard !ranges.contains(where: { $0.contains(number) }) else { return (.succeeded, nil) }
-        let wanted = ranges.map {
-            $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
-        }.joined(separator: ", ")
-        return (.failed, .relaying("HTTP \(number); expected \(wanted)"))
+        let (state, why) = outcome
+        return logLines + [.finish(state, status, why)]
     }
 }

@@ -98,6 +98,7 @@ struct TimeSummary {
         case .open: .running
         case .succeeded, .skipped: .succeeded
         case .failed, .timedOut, .lost: .failed
+        case .returned where facts.skip != nil: .missed
         case .killed, .returned: .killed
         }
     }

@@ -379,7 +379,7 @@ package struct WhyReport: Equatable, Sendable {
             add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
         if let remedy = texts.remedy { remedies.append(remedy) }
-        guard facts.runs.isEmpty, facts.chainRoot == nil else { return }
+        guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }
         // The pending start replaces the skipped one.
         if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil { return }
         guard !facts.mayBeBackfilled else { return explainPrunedBackfill(facts) }
@@ -388,11 +388,8 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func explainRuns(_ facts: WhyFacts) {
         for run in facts.runs { add(.attempt, Self.attempt(run, facts)) }
-        // A `returned` attempt was claimed but never started, unless it left a Pod running or was
-        // interrupted.
-        let begun = facts.runs.first {
-            $0.state != .returned || $0.ending.isInterruption || $0.values.pod?.successor != nil
-        }
+        // A `returned` attempt may have left its Pod running.
+        let begun = facts.runs.first { $0.hasBegun || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { add(.waiting, wait) }
         if let wait = last.approvalWait(facts.job.spec) { add(.approval, wait) }
@@ -400,6 +397,8 @@ package struct WhyReport: Equatable, Sendable {
         switch first.cause {
         // A later backfill does not change the original verdict, if that is known.
         case .backfill where facts.skip != nil: return
+        // It was given back too late to start again.
+        case .schedule where facts.skip != nil && !first.hasBegun: return
         case .backfill, .catchUp: verdict = .late
         case .after, .shard: verdict = .ran
         case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement, .timer:

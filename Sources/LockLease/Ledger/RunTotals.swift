@@ -79,10 +79,15 @@ package struct RunTotals: Equatable, Sendable, StoreEncodable {
             // Ignore runs that a user marked as done manually; they have no node name.
             guard !run.node.text.isEmpty else { return }
             let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
-            // A run given back before it started is counted through its next attempt.
-            if run.state != .returned || run.ending.isInterruption { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.failures.contains(run.state) { failures &+= 1 }
+            guard !run.ending.replacesLoss else {
+                // The run has been counted as lost, possibly on an earlier day.
+                failures = max(0, failures - 1)
+                return
+            }
+            // A run given back before it started is counted through its next attempt.
+            if run.hasBegun { duration.add(length) }
             if run.cause.isOfSchedule {
                 lateness.add(run.key.scheduledTime.duration(to: run.claimedAt))
             }

@@ -83,6 +83,7 @@ extension StoreModel {
         let attempts = Dictionary(own.map { ($0.key.scheduledTime, $0.key.attempt) }) {
             max($0, $1)
         }
+        let begun = Set(own.filter(\.hasBegun).map(\.key.scheduledTime))
         let skips = job.skips.values.map(\.range).sorted { $0.through < $1.through }
         var verdicts: [BackfillVerdict] = []
         // A `history` skip proves nothing, since the time may have run before the restore.
@@ -92,7 +93,7 @@ extension StoreModel {
             let isSkipped = proofs.first.map { $0.from < time } ?? false
             if inProgress.contains(time) {
                 verdicts.append(.isInProgress)
-            } else if attempts[time] != nil {
+            } else if begun.contains(time) || attempts[time] != nil && !isSkipped {
                 verdicts.append(order.isRerun ? .startsAgain : .hasRun)
             } else if time > job.cursor.at {
                 verdicts.append(.isUpcoming)

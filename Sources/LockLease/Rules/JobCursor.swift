@@ -81,28 +81,6 @@ package struct Lineage: Equatable, Sendable {
     package var retries = 0
     /// How many attempts followed the loss of a node.
     package var losses = 0
-
-    /// The next attempt after a run of this lineage ended as `state`, or `nil` if it was the last.
-    func next(
-        after state: RunState,
-        of run: RunID,
-        policy: ClaimPolicy
-    ) -> (cause: Cause, lineage: Self)? {
-        var lineage = self
-        switch state {
-        case .failed, .timedOut:
-            guard retries < policy.retries.limit else { return nil }
-            lineage.retries += 1
-            return (.retry(of: run), lineage)
-        case .lost:
-            guard case .retry(let limit) = policy.nodeLoss, losses < limit else { return nil }
-            lineage.losses += 1
-            return (.nodeLoss(of: run), lineage)
-        case .returned: return (.nodeLoss(of: run), lineage)
-        case .open, .succeeded, .skipped, .killed:
-            return nil
-        }
-    }
 }
 
 extension Cause {

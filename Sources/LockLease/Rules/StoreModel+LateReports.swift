@@ -1,11 +1,10 @@
 // Handling of a node's report on a run that other nodes have already closed as lost.
 //
-// The run stays lost, because alerts and downstream jobs may have acted on that. But the report is
-// shown with the run, proves that the work is over, and prevents a rerun that has not started.
+// The report counts like a punctual one, unless another attempt or a downstream job has acted on
+// the loss. The run then stays lost, and the report is only shown with it.
 //
 // A step is the stored state of one scheduled time of a job, and a trigger is a pending start.
 
-internal import Sealing
 internal import Vocabulary
 
 extension RunEnding {
@@ -21,7 +20,7 @@ extension RunEnding {
         }
         let confirmed = Self(reason, unconfirmedEnd: report.ending.unconfirmedEnd)
         // A run that an older runner reports as lost may still be running.
-        if report.state == .lost { return report.ending.details == nil ? nil : confirmed }
+        if report.kind == .unknown { return report.ending.details == nil ? nil : confirmed }
         return confirmed.adding(note: Reasons.endings.reportedLate(report.state.rawValue))
             .adding(note: report.ending.reason)
     }
@@ -32,40 +31,44 @@ extension RunRecord {
     var wasReturned: Bool { ending.lateState ?? state == .returned }
 }
 
+extension Completion {
+    /// This report as it is recorded in place of a loss.
+    var afterTakeover: Self {
+        modified(self) { $0.ending = ending.adding(note: Reasons.endings.reportedAfterLoss()) }
+    }
+}
+
 extension StoreModel {
-    /// Records `report` for the closed `run`; returns whether anything changed.
-    mutating func recordLate(_ report: Completion, of run: StoredRun) -> Bool {
+    /// Undoes the loss of the closed `run`, so that `report` can close it, and returns the run.
+    ///
+    /// Returns `nil` if the loss stands. The report is then added to the run's reason, if it is news.
+    mutating func reopen(_ run: StoredRun, for report: Completion) -> StoredRun? {
         guard run.record.state == .lost, let ending = run.record.ending.amended(by: report) else {
-            return false
+            return nil
         }
         let (id, key) = (run.record.id, run.record.key)
         facts?.subject = key.job
-        guard require(.work(key.job)), jobs[key.job] != nil else { return false }
+        guard require(.work(key.job)), jobs[key.job] != nil else { return nil }
         runs[id]?.record.ending = ending
-        let next = key.nextAttempt
-        let waiting = triggers(of: key.job).first { $0.key == next }
-        if report.state.isSuccessful, let waiting,
-            waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
-        {
-            replace(waiting, with: report, of: run)
-        } else if report.state == .returned, waiting == nil, canStillStart(run),
-            reopenStep(of: run.record)
-        {
-            let cause =
-                run.record.cause.isKept(after: .returned) ? run.record.cause : .nodeLoss(of: id)
-            add(next, of: run.record.name, cause, run.lineage, notBefore: now)
+        // A run that stays lost need not end again, unless that gives it another attempt.
+        let isRetried = run.retry == nil && conclusion(of: run, report).next != nil
+        guard report.state != .lost || report.kind == .stoppedInOutage && isRetried else {
+            return nil
         }
-        return true
+        if let waiting = triggers(of: key.job).first(where: { $0.key == key.nextAttempt }) {
+            guard waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry else { return nil }
+            pending[waiting.id] = nil
+        } else {
+            guard isLastAttempt(run), reopenStep(of: run.record) else { return nil }
+        }
+        jobs[key.job]?.cursor.open += 1
+        return modified(run) { $0.retry = nil }
     }
 
-    /// Whether `run` has been neither killed nor followed by another attempt.
-    private mutating func canStillStart(_ run: StoredRun) -> Bool {
+    /// Whether no other attempt has followed `run`, not even one that was cancelled.
+    private mutating func isLastAttempt(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, run.record.kill == nil,
-            require(.history(key.job, key.scheduledTime))
-        else {
-            return false
-        }
+        guard run.retry == nil, require(.history(key.job, key.scheduledTime)) else { return false }
         let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)
         return !others.contains {
             $0.job == key.job && $0.scheduledTime == key.scheduledTime && $0.shard == key.shard
@@ -74,7 +77,7 @@ extension StoreModel {
     }
 
     /// Marks the scheduled time of `run` as in progress again, if still possible; returns whether
-    /// it may restart.
+    /// it was.
     private mutating func reopenStep(of run: RunRecord) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
@@ -125,43 +128,5 @@ extension StoreModel {
             members.contains { $0.uid == need.job }
                 && need.end.isMet(by: need.job == job.uid ? .lost : .skipped)
         }
-    }
-
-    /// Cancels the pending rerun `repetition`, because the run `lost` turned out to have succeeded.
-    ///
-    /// The rerun is recorded as a finished run with the outcome `success`, so chains, alerts and
-    /// anything else waiting for it see an ordinary end.
-    private mutating func replace(
-        _ repetition: Trigger,
-        with success: Completion,
-        of lost: StoredRun
-    ) {
-        let key = repetition.key
-        guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
-        pending[repetition.id] = nil
-        var random = SeededGenerator(seed: Hashing.digest(Array(lost.record.id.text.utf8)).low)
-        var record = RunRecord(
-            id: RunID.make(at: now, using: &random),
-            key: key,
-            name: repetition.name,
-            cause: repetition.cause,
-            fence: fence,
-            revision: lost.record.revision,
-            node: lost.record.node,
-            session: .unowned,
-            state: .open,
-            claimedAt: now
-        )
-        record.values = lost.record.values
-        // Not for a shard, since this flag would declare all shards of the scheduled time done.
-        record.values.isMarkedOutcome = !repetition.cause.isShard
-        recordAttempt(key)
-        emit(.claimed(record))
-        let run = StoredRun(record: record, lineage: lost.lineage)
-        let ending = RunEnding(Reasons.endings.doneByLostRun(lost.record.id))
-        var end = Completion(closing: run, as: success.state, ending)
-        end.results = success.results
-        end.dropped = success.dropped
-        _ = close(run, end)
     }
 }

@@ -124,14 +124,18 @@ extension StoreModel {
                 !completion.state.isOpen,
                 "run \(completion.run) was reported as finished, but with the state open"
             )
-            guard let run = runs[completion.run] else { return .noSuchRun }
+            guard var run = runs[completion.run] else { return .noSuchRun }
             guard run.record.fence == completion.fence, run.record.session == session else {
                 return .stale(run.record.state)
             }
-            guard run.record.state.isOpen else {
-                hasChanged = recordLate(completion, of: run) || hasChanged
-                let isRepeated = run.record.state == completion.state
-                return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
+            var completion = completion
+            if !run.record.state.isOpen {
+                guard let reopened = reopen(run, for: completion) else {
+                    hasChanged = hasChanged || runs[completion.run] != run
+                    let isRepeated = run.record.state == completion.state
+                    return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
+                }
+                (run, completion) = (reopened, completion.afterTakeover)
             }
             let (retry, hasMoved) = close(run, completion)
             affectsTriggers = affectsTriggers || hasMoved
@@ -177,32 +181,29 @@ extension StoreModel {
     /// Ends `run` and schedules any retry; also returns whether its job has pending starts.
     mutating func close(
         _ run: StoredRun,
-        _ completion: Completion
+        _ report: Completion
     ) -> (retry: TriggerID?, hasMovedTriggers: Bool) {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
-        if releasePod(of: run, completion) { return (nil, false) }
+        if releasePod(of: run, report) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
-        // A run with a kill order is never retried, however it ended, because it was meant to stop.
-        if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
-            run.record.kill == nil,
-            let next = run.lineage.next(
-                after: completion.state,
-                of: run.record.id,
-                policy: job.policy
-            )
-        {
+        let conclusion = conclusion(of: run, report)
+        let completion = conclusion.end
+        if let next = conclusion.next, let name = jobs[key.job]?.cursor.name {
             let cause =
                 run.record.cause.isKept(after: completion.state) ? run.record.cause : next.cause
             let due = now + max(.zero, completion.retryDelay)
-            run.retry = add(key.nextAttempt, of: job.name, cause, next.lineage, notBefore: due).id
+            run.retry = add(key.nextAttempt, of: name, cause, next.lineage, notBefore: due).id
         }
         record(completion, of: run)
+        if let reason = conclusion.skip {
+            put(.single(key.scheduledTime, because: reason), of: key.job)
+        }
         if completion.state != .returned { beginCooldown(after: run.record) }
         usePool(of: key.job, hasFreedSlot: true)
         if run.retry == nil {
-            // Only a kill or a deletion prevents the retry of a run given back unstarted.
+            // For the jobs that follow, a run that was given back for good was stopped.
             let state = completion.state == .returned ? .killed : completion.state
             recordOutcome(
                 key,
@@ -218,13 +219,28 @@ extension StoreModel {
         return (run.retry, hasPending(key.job))
     }
 
+    /// Decides how `report` is recorded for `run`, and what follows.
+    func conclusion(of run: StoredRun, _ report: Completion) -> RunConclusion {
+        let record = run.record
+        let job = jobs[record.key.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
+        // A start that had to wait, as for a pool, was not late before it was claimed.
+        let due = job?.flow.defersStart == true ? record.claimedAt : record.key.scheduledTime
+        return RunConclusion(
+            of: report,
+            run.lineage,
+            // A run with a kill order was meant to stop, however it ended.
+            under: record.kill == nil ? job?.policy : nil,
+            lateness: max(.zero, due.duration(to: now))
+        )
+    }
+
     /// Stores the outcome of `run` and emits its end event, without scheduling what follows.
     mutating func record(_ completion: Completion, of run: StoredRun) {
         var run = run
         run.record.state = completion.state
         run.record.exit = completion.exit
         run.record.ending = completion.ending
-        run.record.finishedAt = now
+        run.record.finishedAt = run.record.finishedAt ?? now
         if !completion.results.isEmpty || !completion.dropped.isEmpty {
             let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
             run.record.values.results = completion.results.filter {

@@ -232,7 +232,9 @@ extension StoreModel {
             let attempt = timer.attempts.last(where: { $0.run == completion.run })
         else { return call.outcome.ends.append(.noSuchRun) }
         guard attempt.state.isOpen else {
-            if timer.epoch >= call.acceptance.epoch { timer.recordLate(completion, at: now) }
+            if timer.epoch >= call.acceptance.epoch {
+                timer.recordLate(completion, under: policy, at: now)
+            }
             save(timer, &call)
             let isRepeated = attempt.state == completion.state
             return call.outcome.ends.append(

@@ -163,28 +163,29 @@ extension TimerRecord {
     }
 
     /// Ends the current run; `policy` has the job's retry settings, and `nil` forbids a retry.
-    mutating func end(_ completion: Completion, under policy: ClaimPolicy?, at now: Instant) {
+    mutating func end(_ report: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard var attempt = attempts.popLast() else { return }
+        let policy = attempt.kill == nil ? policy : nil
+        let lineage = Lineage(retries: retries, losses: losses)
+        // The claim of the next attempt applies the timer's deadline.
+        let conclusion = RunConclusion(of: report, lineage, under: policy, lateness: .zero)
+        let completion = conclusion.end
         attempt.state = completion.state
         attempt.exit = completion.exit
         attempt.ending = Self.shortened(completion.ending)
-        attempt.finishedAt = now
+        attempt.finishedAt = attempt.finishedAt ?? now
         attempt.ledgerKeys = []
         attempts.append(attempt)
         // An attempt that its node released before the task began does not count as a start.
-        if attempt.state == .returned, !completion.ending.isInterruption { returned += 1 }
+        if completion.kind == .neverBegan { returned += 1 }
         if let next { return beginRound(next, at: now) }
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
-        let lineage = Lineage(retries: retries, losses: losses)
-        guard let policy, attempt.kill == nil else { return enter(.failed, at: now) }
-        if buildFallback.isOnOlderBuild, completion.ending.isPayloadUnreadable {
+        if policy != nil, buildFallback.isOnOlderBuild, completion.ending.isPayloadUnreadable {
             buildFallback = .exhausted
             return enter(.waiting, at: now)
         }
-        guard !completion.isFinal,
-            let further = lineage.next(after: attempt.state, of: attempt.run, policy: policy)
-        else { return enter(.failed, at: now) }
+        guard let further = conclusion.next else { return enter(.failed, at: now) }
         retries = further.lineage.retries
         losses = further.lineage.losses
         enter(.waiting, at: now + max(.zero, completion.retryDelay))
@@ -218,18 +219,19 @@ extension TimerRecord {
 
     /// Records the `report` of an attempt that other nodes have closed as lost.
     ///
-    /// Unless another attempt or round has started since, a success completes the timer, and an
-    /// attempt that never started puts it back to waiting.
-    mutating func recordLate(_ report: Completion, at now: Instant) {
+    /// It counts like a punctual one, unless another attempt or round has started since.
+    mutating func recordLate(_ report: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard let index = attempts.lastIndex(where: { $0.run == report.run }),
             attempts[index].state == .lost, let ending = attempts[index].ending.amended(by: report)
         else { return }
         attempts[index].ending = Self.shortened(ending)
-        guard run?.run == report.run, state == .waiting || state == .failed else { return }
-        if report.state.isSuccessful { return enter(.done, at: now) }
-        guard report.state == .returned, run?.kill == nil, !mayHaveRun else { return }
-        if !report.ending.isInterruption { returned += 1 }
-        if state == .failed { enter(.waiting, at: now) }
+        guard run?.run == report.run, state == .waiting || state == .failed, report.kind != .unknown
+        else { return }
+        // Once a person has asked for a retry, only a success makes that unnecessary.
+        let isRetriedByHand = state == .waiting && losses == 0
+        guard report.state.isSuccessful || !isRetriedByHand && !mayHaveRun else { return }
+        if state == .waiting, !isRetriedByHand { losses -= 1 }
+        end(report.afterTakeover, under: policy, at: now)
     }
 
     private static func shortened(_ ending: RunEnding) -> RunEnding {

@@ -112,7 +112,7 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
         let limit = row.optionalInteger(at: next()).map { Int($0) }
         policy.overlap = require(OverlapPolicy(columnValue: overlap, limit: limit), or: .forbid)
         policy.retries.limit = Int(integer(row))
-        policy.nodeLoss = row.optionalInteger(at: next()).map { .retry(limit: Int($0)) } ?? .lost
+        policy.nodeLoss = NodeLossPolicy(columnValue: row.optionalInteger(at: next()))
         policy.keep.runs = Int(integer(row))
         policy.keep.age = .milliseconds(integer(row))
         return policy

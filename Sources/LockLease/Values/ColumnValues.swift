@@ -27,9 +27,11 @@ extension OverlapPolicy {
 }
 
 extension NodeLossPolicy {
-    /// How often a run is retried after its node is lost, or `nil` (NULL) if it is not retried.
-    package var columnValue: Int64? {
-        if case .retry(let limit) = self { Int64(limit) } else { nil }
+    /// How often a run is retried after its node is lost; `nil` (NULL) for `lost`, 0 for `never`.
+    package var columnValue: Int64? { self == .lost ? nil : Int64(limit) }
+
+    package init(columnValue: Int64?) {
+        self = columnValue.map { $0 == 0 ? .never : .retry(limit: Int($0)) } ?? .lost
     }
 }
 

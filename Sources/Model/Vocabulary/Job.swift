@@ -179,6 +179,11 @@ package enum NodeLossPolicy: Hashable, Sendable {
     case lost
     /// The run restarts elsewhere up to `limit` times, preferring a duplicate to a missed run.
     case retry(limit: Int)
+    /// Like `lost`, and work that may have begun is not repeated for any other reason either.
+    case never
+
+    /// How many times a lost run is started again.
+    package var limit: Int { if case .retry(let limit) = self { limit } else { 0 } }
 }
 
 /// The handling of scheduled times that are due while the store is unavailable.

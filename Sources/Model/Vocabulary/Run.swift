@@ -113,7 +113,7 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case failed
     case timedOut = "timed-out"
     case killed
-    /// The run's node died or lost its session before it could report.
+    /// How the task ended is unknown, or Rota stopped it because the store was out of reach.
     case lost
     /// The task reported that there was nothing to do.
     case skipped
@@ -204,6 +204,9 @@ package struct RunRecord: Equatable, Sendable {
 
     /// The message that explains the run's end; empty if the state needs no explanation.
     package var reason: String { ending.text }
+
+    /// Whether the task may have begun; it has not if the node gave the run back untouched.
+    package var hasBegun: Bool { state != .returned || ending.isInterruption }
 }
 
 /// A durable order to end one run.

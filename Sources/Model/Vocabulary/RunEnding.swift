@@ -78,6 +78,14 @@ extension RunEnding {
     /// Other `returned` runs have not begun, or continue in their Pod.
     package var isInterruption: Bool { reason?.codes.first == Reasons.endings.workerStopped.code }
 
+    /// Whether Rota stopped the task for lack of contact with the store or its node, and saw it stop.
+    package var isStoppedInOutage: Bool { has(Reasons.endings.stoppedByRota.code) }
+
+    /// Whether this is the report of a run that had already ended once, as lost.
+    package var replacesLoss: Bool { has(Reasons.endings.reportedAfterLoss.code) }
+
+    private func has(_ code: String) -> Bool { details?.reason.codes.contains(code) == true }
+
     /// Whether the worker's build could not read the run's payload, and so has not acted on it.
     package var isPayloadUnreadable: Bool {
         reason?.codes.first == Reasons.endings.payloadUnreadable.code

@@ -306,10 +306,10 @@ extension DispatchMachine {
             timers.runs[grant.run] = job
             exemptFromSlots(grant.run, ifItIs: definition.spec.task)
             openRuns[grant.run] = OpenRun(
-                session: claim.session,
-                retries: definition.spec.retries,
-                lane: .plain,
-                timer: grant.cause.timer
+                grant,
+                of: definition.spec,
+                by: claim.session,
+                lane: .plain
             )
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)

@@ -99,14 +99,6 @@ package struct DispatchMachine: Sendable {
         var lane = CommitLane.plain
     }
 
-    struct OpenRun {
-        let session: SessionID
-        /// The job's retry policy; `nil` if the run was never started.
-        let retries: RetryPolicy?
-        let lane: CommitLane
-        var timer: TimerKey?
-    }
-
     /// The number of items at which a claim that is waiting in its lane is full.
     private static let laneBatch = 250
     private static let unconfirmedLimit = 10_000
@@ -191,7 +183,7 @@ package struct DispatchMachine: Sendable {
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
                 isDiskWritable = false
             }
-            let ends = reports.compactMap { close($0) }.map(Action.finish)
+            let ends = reports.compactMap { close($0, at: now) }.map(Action.finish)
             return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
         case .definitionsLoaded(let id, let found): return applyDefinitions(id, found, at: now)
         case .definitionsUnavailable(let id):
@@ -448,13 +440,9 @@ package struct DispatchMachine: Sendable {
     private mutating func adopt(_ order: RunOrder) {
         let grant = order.grant
         successors.adopt(order)
-        openRuns[grant.run] = OpenRun(
-            session: order.session,
-            retries: order.spec.retries,
-            // An order does not say whether other jobs run after this one, so assume that some do.
-            lane: .flows(tenant: order.name.tenant),
-            timer: grant.cause.timer
-        )
+        // An order does not say whether other jobs run after this one, so assume that some do.
+        let lane = CommitLane.flows(tenant: order.name.tenant)
+        openRuns[grant.run] = OpenRun(grant, of: order.spec, by: order.session, lane: lane)
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
         exemptFromSlots(grant.run, ifItIs: order.spec.task)
     }
@@ -489,7 +477,7 @@ package struct DispatchMachine: Sendable {
         let job = granted[grant.key.job]
         if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task) }
         let lane = job?.lane ?? .plain
-        openRuns[grant.run] = OpenRun(session: session, retries: job?.spec.retries, lane: lane)
+        openRuns[grant.run] = OpenRun(grant, of: job?.spec, by: session, lane: lane)
     }
 
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
@@ -501,19 +489,16 @@ package struct DispatchMachine: Sendable {
         return isTrusted(at: now) ? nil : .untrusted
     }
 
-    /// Ends a granted run without starting it: as `returned`, so that it is claimed again, or as
-    /// `lost` if it must not start later or elsewhere.
+    /// Gives a granted run back without starting it; the store decides whether it starts again.
+    ///
+    /// The shard of an unavailable node is lost with that node, since no other can run it.
     mutating func refuse(
         _ grant: Grant,
         _ why: NotStartedReason,
         at now: Moment
     ) -> [Action] {
-        // No other node can run the shard of an unavailable node, and `store_loss: skip` forbids a
-        // late start.
-        let skips = granted[grant.key.job]?.spec.storeLoss == .skip && grant.cause == .schedule
-        let isFinal = why == .ownerAway || why == .untrusted && skips
         let ending = RunEnding(Reasons.endings.notStarted(why.rawValue))
-        let report = RunReport(grant, isFinal ? .lost : .returned, nil, ending)
+        let report = RunReport(grant, why == .ownerAway ? .lost : .returned, nil, ending)
         return [.refuse(grant, why)] + end(report, at: now)
     }
 
@@ -522,19 +507,13 @@ package struct DispatchMachine: Sendable {
         apply(.ended([report]), at: now)
     }
 
-    private mutating func close(_ report: RunReport) -> EndedRun? {
+    private mutating func close(_ report: RunReport, at now: Moment) -> EndedRun? {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         workerRuns.remove(report.run)
         slowCalls.end(report.run, ofTimersOf: timers.runs.removeValue(forKey: report.run))
         successors.remove(report.run)
-        return EndedRun(
-            session: run.session,
-            report: report,
-            retries: run.retries ?? RetryPolicy(),
-            lane: run.lane,
-            timer: run.timer
-        )
+        return run.ended(with: report, isInOutage: !isTrusted(at: now.monotonic))
     }
 }
 

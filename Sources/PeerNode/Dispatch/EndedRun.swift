@@ -13,6 +13,7 @@ package struct EndedRun: Sendable {
     var lane = CommitLane.plain
     /// The timer that started the run, if any.
     package var timer: TimerKey?
+    var lateStartLimit: LateStartLimit?
 
     /// Builds the completion; `chance` is a random number in `[0, 1)` for the retry jitter.
     package func completion(chance: Double) -> Completion {
@@ -28,6 +29,7 @@ package struct EndedRun: Sendable {
         completion.dropped = report.dropped
         completion.hasNoPod = report.hasNoPod
         completion.lane = lane
+        completion.lateStartLimit = lateStartLimit
         completion.isFinal = report.retry == .never
         return completion
     }

@@ -57,7 +57,7 @@ struct SuccessorForecast: Sendable {
             let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
             if case .approval = spec.task {
                 self = .idle
-            } else if spec.nodeLoss != .lost || spec.flow.pool != nil || spec.pod != nil {
+            } else if spec.nodeLoss.limit > 0 || spec.flow.pool != nil || spec.pod != nil {
                 self = .takeoverRuns
             } else if cause.timer != nil || spec.overlap == .allow(limit: nil) && !isSerial {
                 self = .nothing

@@ -200,6 +200,11 @@ struct DeltaWriter {
             """
     }()
 
+    private static let replaceLoss = """
+        UPDATE closed_run SET state=v.state, exit_kind=v.exit_kind, exit=v.exit, retry=v.retry
+        FROM unnest($1::run_end[]) AS v WHERE closed_run.id=v.id
+        """
+
     private static let restoreRun: String = {
         let columns = StoredRun.postgresColumns.names()
         return """
@@ -225,13 +230,16 @@ struct DeltaWriter {
     private mutating func putRuns() {
         let opened = delta.runs.put.filter { $0.isNew && $0.value.record.state.isOpen }.map(\.value)
         let changed = delta.runs.put.filter { !$0.isNew }.map(\.value)
-        let closed = changed.filter { !$0.record.state.isOpen }
+        let ended = changed.filter { !$0.record.state.isOpen }
+        let closed = ended.filter { before.openRuns.contains($0.record.id) }
+        let reported = ended.filter { !before.openRuns.contains($0.record.id) }
         let killed =
             changed.filter { $0.record.state.isOpen } + opened.filter { $0.record.kill != nil }
         let unwatched = changed.filter(\.record.isUnwatched).map(\.record.id)
         if !opened.isEmpty { add(Self.openRun, "new_run", opened.map(\.opening)) }
         if !killed.isEmpty { add(Self.killRun, "run_kill", killed.map(\.kill)) }
         if !closed.isEmpty { add(Self.closeRun, "run_end", closed.map(\.ending)) }
+        if !reported.isEmpty { add(Self.replaceLoss, "run_end", reported.map(\.ending)) }
         guard !unwatched.isEmpty else { return }
         add(
             "UPDATE open_run SET session=$1 WHERE id=ANY($2)",

@@ -27,6 +27,7 @@ struct GatedFeature: Sendable {
         job(.extendedPatterns, #"\b or *?"#) { $0.hasNewerPatterns },
         job(.containers, "a container or a Pod") { $0.hasContainer || $0.pod != nil },
         job(.keptPods, PodTask.name(of: \.keepFailed), ClusterFeature.keptPods.isNeeded),
+        job(.forbiddenRepetition, "node_loss: never", ClusterFeature.forbiddenRepetition.isNeeded),
         job(.outageGrace, FlowSpec.name(of: \.outageGrace), ClusterFeature.outageGrace.isNeeded),
         job(.signedRequests, "sign or no_retry", ClusterFeature.signedRequests.isNeeded),
         job(.extendedHooks, "previous_secret, duplicates, only_matching or a list in only") {

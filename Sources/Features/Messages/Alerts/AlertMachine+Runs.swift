@@ -63,8 +63,7 @@ package struct RunEnd: Sendable {
         guard let job, run.kill == nil else { return false }
         if case .approval = job.task, run.state != .lost { return false }
         if case .worker = job.task, run.reason.hasSuffix(RunRecord.noRetrySuffix) { return false }
-        let afterLoss = if case .retry(let limit) = job.nodeLoss { limit } else { 0 }
-        return run.key.attempt <= (run.state == .lost ? afterLoss : job.retries.limit)
+        return run.key.attempt <= (run.state == .lost ? job.nodeLoss.limit : job.retries.limit)
     }
 
     /// The key of this run's schedule in an incident's `failures`.
@@ -72,11 +71,11 @@ package struct RunEnd: Sendable {
 
     /// Whether this successful run resolves an earlier failure in the schedule `scheduleKey`.
     ///
-    /// It must have been claimed after the failed run, whose fencing token is `fence`. If the job's
-    /// schedules pass different parameters, it must also be of that schedule, unless that was
-    /// removed.
+    /// It must be the run with the fencing token `fence`, which was taken for lost, or a later one.
+    /// If the job's schedules pass different parameters, it must also be of that schedule, unless
+    /// that was removed.
     fileprivate func fixes(_ scheduleKey: String, fence: Int) -> Bool {
-        guard run.fence.rawValue > fence else { return false }
+        guard run.fence.rawValue >= fence else { return false }
         guard let other = Int(scheduleKey), let inputs = job?.flow.scheduleParameters,
             Set(inputs).count > 1
         else { return true }
@@ -147,6 +146,12 @@ extension AlertMachine {
             overlap < run.claimedAt, run.state.isSuccessful
         {
             recover(run.topic(.notStarted), at: end.time)
+        }
+        if run.state != .lost, !run.state.isSuccessful, let loss = self[run.topic(.lost)],
+            run.ending.replacesLoss, loss[.run] == run.id.text, loss.count == 1
+        {
+            change(loss.topic) { $0[.end] = run.state.rawValue }
+            close(loss.topic, as: .ended, at: end.time)
         }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
         let count =

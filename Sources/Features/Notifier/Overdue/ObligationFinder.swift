@@ -126,7 +126,7 @@ struct ObligationFinder {
             guard let last = ended.first,
                 last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
                 last.claimedAt.duration(to: now) < .seconds(30),
-                ended.allSatisfy({ $0.state == .returned && !$0.ending.isInterruption })
+                !ended.contains(where: \.hasBegun)
             else { return nil }
             let time = ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
             let key = RunKey(job: job.uid, scheduledTime: time)

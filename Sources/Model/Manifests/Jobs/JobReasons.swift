@@ -198,6 +198,10 @@ package final class JobReasons: Catalogue {
         the nodes; write spread, or name a node
         """
     )
+    package let retriesDespiteNever = PlainSentence(
+        "retries-despite-never",
+        "node_loss: never forbids every repetition; write retries: 0, or node_loss: lost"
+    )
     package let overlapOfTimers = PlainSentence(
         "overlap-of-timers",
         """

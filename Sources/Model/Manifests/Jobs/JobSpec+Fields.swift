@@ -241,10 +241,15 @@ extension JobSpec: Document {
             help: """
                 What happens to a run whose node died. It stays `lost`, or starts again elsewhere \
                 up to N times (`retry(N)`), and may then do its work twice. N is at most \
-                \(Manifests.Limits.nodeLossRetries.upperBound).
+                \(Manifests.Limits.nodeLossRetries.upperBound). With `never`, work that may have \
+                begun is not repeated for any reason, not even after a deploy of its worker.
                 """,
             example: "retry(1)"
         )
+        .checked { spec, members in
+            guard spec.nodeLoss == .never, spec.retries.limit > 0 else { return }
+            members.location["node_loss"].report(Reasons.jobs.retriesDespiteNever())
+        }
         .honored(by: .all, tasks: .allBut(.approval, .ping)),
         Field(
             "store_loss",

@@ -39,6 +39,7 @@ extension NodeLossPolicy {
     var text: String {
         switch self {
         case .lost: "lost"
+        case .never: "never"
         case .retry(let limit): "retry(\(limit))"
         }
     }
@@ -100,11 +101,11 @@ extension Format<MisfirePolicy> {
 extension Format<NodeLossPolicy> {
     static var nodeLoss: Self {
         parsed(
-            .calls(["lost", "retry(N)"]),
-            advice: #""lost", or "retry(1)" with a number from 1 to 100"#,
+            .calls(["lost", "retry(N)", "never"]),
+            advice: #""lost", "never", or "retry(1)" with a number from 1 to 100"#,
             parse: { text in
                 let limit = argument(of: "retry", in: text, range: Limits.nodeLossRetries)
-                return text == NodeLossPolicy.lost.text ? .lost : limit.map(NodeLossPolicy.retry)
+                return limit.map(NodeLossPolicy.retry) ?? [.lost, .never].first { $0.text == text }
             },
             text: \.text
         )

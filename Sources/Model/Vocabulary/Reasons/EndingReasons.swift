@@ -91,6 +91,19 @@ package final class EndingReasons: Catalogue {
     )
     package let nodeLost = Sentence<NodeName>("node-lost", "node {node} was lost")
     package let reportedLate = Sentence<String>("reported-late", "its node later reported: {state}")
+    package let reportedAfterLoss = PlainSentence(
+        "reported-after-loss",
+        "its node reported this after the run had been declared lost"
+    )
+    package let storeUnreached = PlainSentence(
+        "store-unreached",
+        "its node did not reach the store in time"
+    )
+    package let stoppedByRota = PlainSentence("stopped-by-rota", "Rota stopped it before its end")
+    package let repetitionForbidden = PlainSentence(
+        "repetition-forbidden",
+        "it is not repeated, because the job has node_loss: never"
+    )
     package let unknownToNode = PlainSentence(
         "unknown-to-node",
         "its node does not have it, and cannot tell whether it ran"

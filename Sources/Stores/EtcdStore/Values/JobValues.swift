@@ -127,7 +127,7 @@ extension JobHeaderValue: StoredValue {
         policy.retries.limit = Int(try reader.number())
         policy.retries.backoff = try reader.duration()
         policy.retries.backoffLimit = try reader.duration()
-        policy.nodeLoss = try reader.flag() ? .retry(limit: Int(reader.number())) : .lost
+        policy.nodeLoss = NodeLossPolicy(columnValue: try reader.flag() ? reader.number() : nil)
         policy.keep.runs = Int(try reader.number())
         policy.keep.age = try reader.duration()
         policy.keep.logBytes = Int(try reader.number())

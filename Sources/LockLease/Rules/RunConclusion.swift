@@ -1,0 +1,112 @@
+// Decides how the end of a run is recorded, and whether another attempt follows.
+
+package import Vocabulary
+
+/// The store's decision about one report of a run's end.
+///
+/// It is the only place that repeats work. It serves every kind of task, runs and timers, and
+/// reports that arrive before or after a takeover.
+struct RunConclusion: Equatable {
+    /// The end as it is to be recorded.
+    private(set) var end: Completion
+    /// The next attempt, or `nil` if this was the last.
+    private(set) var next: Attempt?
+    /// Why the scheduled time is skipped, if its task never began and may not begin any more.
+    private(set) var skip: SkipReason?
+
+    struct Attempt: Equatable {
+        let cause: Cause
+        let lineage: Lineage
+    }
+
+    /// - Parameters:
+    ///   - report: What the run's node, or the node that took it over, knows.
+    ///   - lineage: The attempts that have been used before this one.
+    ///   - policy: The job's settings; `nil` if nothing may follow, as after a kill order.
+    ///   - lateness: How long ago the run should have begun.
+    init(of report: Completion, _ lineage: Lineage, under policy: ClaimPolicy?, lateness: Duration)
+    {
+        end = report
+        guard let policy, !report.isFinal else { return }
+        let restart = Attempt(cause: .nodeLoss(of: report.run), lineage: lineage)
+        let retry = lineage.retry(of: report.run, under: policy)
+        let repetition = lineage.repetition(of: report.run, under: policy)
+        switch report.kind {
+        case .neverBegan:
+            if let limit = report.lateStartLimit, lateness >= limit.lateness {
+                skip = limit.reason
+            } else {
+                next = restart
+            }
+        case .interruptedByDeploy where policy.nodeLoss == .never:
+            end.state = .failed
+            end.ending = report.ending.adding(note: Reasons.endings.repetitionForbidden())
+        case .interruptedByDeploy: next = restart
+        case .failed: next = retry
+        case .stoppedInOutage: next = repetition ?? retry
+        case .unknown: next = repetition
+        case .final: break
+        }
+    }
+}
+
+/// What is known about the end of a run.
+enum EndKind {
+    /// The task never began, through no fault of the job.
+    case neverBegan
+    /// It succeeded, had nothing to do, or was killed.
+    case final
+    /// It failed or timed out.
+    case failed
+    /// Rota stopped it because its node could not reach the store, and saw it stop.
+    case stoppedInOutage
+    /// Its worker was told to stop, and has cancelled the handler.
+    case interruptedByDeploy
+    /// It may have done all of its work, a part, or none.
+    case unknown
+}
+
+extension Completion {
+    var kind: EndKind {
+        switch state {
+        case .returned: ending.isInterruption ? .interruptedByDeploy : .neverBegan
+        case .failed, .timedOut: .failed
+        case .lost: ending.isStoppedInOutage ? .stoppedInOutage : .unknown
+        case .open, .succeeded, .skipped, .killed: .final
+        }
+    }
+}
+
+/// How late a scheduled run that was given back may still start.
+package struct LateStartLimit: Equatable, Sendable {
+    let lateness: Duration
+    /// Why a later start is skipped.
+    let reason: SkipReason
+
+    /// The limit of `store_loss: skip`, for a run that the store kept from starting.
+    package static let storeLoss = Self(lateness: .zero, reason: .store)
+}
+
+extension LateStartLimit {
+    /// The limit that the `misfire` policy of `spec` sets.
+    package init(_ spec: JobSpec) {
+        let window = max(spec.catchUpWindow, spec.startDeadline)
+        (lateness, reason) =
+            spec.misfire == .skip ? (spec.startDeadline, .misfire) : (window, .window)
+    }
+}
+
+extension Lineage {
+    /// The next attempt under `retries`, if one is left.
+    fileprivate func retry(of run: RunID, under policy: ClaimPolicy) -> RunConclusion.Attempt? {
+        guard retries < policy.retries.limit else { return nil }
+        return .init(cause: .retry(of: run), lineage: modified(self) { $0.retries += 1 })
+    }
+
+    /// The next attempt under `node_loss`, if one is left.
+    fileprivate func repetition(of run: RunID, under policy: ClaimPolicy) -> RunConclusion.Attempt?
+    {
+        guard losses < policy.nodeLoss.limit else { return nil }
+        return .init(cause: .nodeLoss(of: run), lineage: modified(self) { $0.losses += 1 })
+    }
+}

@@ -1,0 +1,38 @@
+// What a node remembers of a run between its claim and its end.
+
+internal import LockLease
+internal import Runner
+internal import Vocabulary
+
+/// A run that this node has won, with the settings that its completion needs.
+struct OpenRun {
+    private let session: SessionID
+    private let retries: RetryPolicy
+    private let lane: CommitLane
+    private let timer: TimerKey?
+    /// How late the run may start again if it is given back; `nil` unless the schedule started it.
+    private let lateStartLimit: LateStartLimit?
+    private let isSkippedInOutage: Bool
+
+    /// `spec` is `nil` if the job is not in this node's list.
+    init(_ grant: Grant, of spec: JobSpec?, by session: SessionID, lane: CommitLane) {
+        self.session = session
+        self.lane = lane
+        retries = spec?.retries ?? RetryPolicy()
+        timer = grant.cause.timer
+        lateStartLimit = grant.cause == .schedule ? spec.map(LateStartLimit.init) : nil
+        isSkippedInOutage = grant.cause == .schedule && spec?.storeLoss == .skip
+    }
+
+    /// The run as it has ended; `isInOutage` says that the node cannot rely on its session now.
+    func ended(with report: RunReport, isInOutage: Bool) -> EndedRun {
+        EndedRun(
+            session: session,
+            report: report,
+            retries: retries,
+            lane: lane,
+            timer: timer,
+            lateStartLimit: isInOutage && isSkippedInOutage ? .storeLoss : lateStartLimit
+        )
+    }
+}
