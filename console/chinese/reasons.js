@@ -199,6 +199,7 @@ export default {
   'term-ignored': '收到 TERM 后 {grace:length}内未结束，已发送 KILL',
   'node-lost': '节点 {node} 已丢失',
   'session-closed': '节点 {node} 已结束会话',
+  'request-unanswered': '服务器可能已收到请求并完成了工作',
   'reported-after-loss': '所在节点在此次运行被判定为丢失之后才报告了此结果',
   'store-unreached': '所在节点未能及时连上存储',
   'stopped-by-rota': 'Rota 在其结束前将其停止',

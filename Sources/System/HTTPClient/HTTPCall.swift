@@ -26,8 +26,11 @@ package struct HTTPCall: Sendable {
     package var addresses: AddressRule?
     /// Flow control that pauses the response body while it is closed.
     package var flowControl: TransferFlowControl?
-    /// Whether to use a new connection, since curl resends a request if a reused one closes without
-    /// a response.
+    /// Whether the request is sent at most once, because it may have an effect.
+    ///
+    /// Otherwise curl sends it again if a reused connection closes without a response.
+    package var isSentOnce = false
+    /// Whether to use a new connection, so that a server that is gone certainly got nothing.
     package var needsNewConnection = false
     /// If set, the call sends its body as an email over SMTP instead of making an HTTP request.
     package var mail: MailEnvelope?

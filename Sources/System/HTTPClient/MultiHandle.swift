@@ -11,6 +11,9 @@ internal import CCurl
     init() {
         guard let made = unsafe curl_multi_init() else { preconditionFailure("out of memory") }
         unsafe pointer = made
+        // An HTTP/2 server that retires a shared connection refuses the requests in flight on it,
+        // and curl does not tell those from requests that the server has taken.
+        unsafe ccurl_forbid_multiplexing(made)
     }
 
     /// Interrupts the current or the next ``wait()``.

@@ -26,8 +26,16 @@ final class Transfer {
     private var proxyRefusal: Int?
     /// Whether a connection was ever ready for the request.
     private var wasReady = false
+    private let recentConnections: RecentConnections
+    private var connection: RecentConnections.Ports?
+    private var hasOpenedSocket = false
+    /// Whether a connection was declined as idle for too long, so that the transfer must restart.
+    private var hasDeclinedConnection = false
+    /// Whether the request was given to a connection, and nothing has come back.
+    private var awaitsResponse = false
 
-    init(_ number: TransferLoop.Number, _ order: TransferOrder) {
+    init(_ number: TransferLoop.Number, _ order: TransferOrder, reusing recent: RecentConnections) {
+        recentConnections = recent
         self.number = number
         self.order = order
         easy = EasyHandle(order.call, route: order.route)
@@ -52,10 +60,11 @@ final class Transfer {
             guard let address = unsafe address else { return CURL_SOCKET_BAD }
             return unsafe Transfer.at(context)?.openSocket(to: address) ?? CURL_SOCKET_BAD
         }
-        let approveRequest: curl_prereq_callback = { context, address, _, _, _ in
+        let approveRequest: curl_prereq_callback = { context, address, _, remote, local in
             guard let address = unsafe address else { return CURL_PREREQFUNC_ABORT }
             let text = unsafe String(cString: address)
-            let isAllowed = unsafe Transfer.at(context)?.prepareToSend(to: text) ?? false
+            let ports = RecentConnections.Ports(local: local, remote: remote)
+            let isAllowed = unsafe Transfer.at(context)?.prepareToSend(to: text, ports) ?? false
             return isAllowed ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
         }
         unsafe ccurl_set_guard(handle, openSocket, approveRequest, context)
@@ -77,23 +86,43 @@ final class Transfer {
             if let bytes { found(NumericAddress.text(bytes)) }
             return CURL_SOCKET_BAD
         }
+        guard !wouldRepeat else { return CURL_SOCKET_BAD }
         guard mayConnect(to: bytes) else {
             refusedAddress = refusedAddress ?? bytes.map(NumericAddress.text) ?? "this address"
             return CURL_SOCKET_BAD
         }
+        hasOpenedSocket = true
         let type = unsafe address.pointee.socktype | Int32(SOCK_CLOEXEC.rawValue)
         return unsafe socket(address.pointee.family, type, address.pointee.`protocol`)
     }
 
     /// Handles curl's choice of a connection, and returns whether the request may be sent on it.
-    private func prepareToSend(to address: String) -> Bool {
-        wasReady = true
+    private func prepareToSend(to address: String, _ ports: RecentConnections.Ports) -> Bool {
+        guard !wouldRepeat else { return false }
         easy.resendOnlyOnNewConnection()
+        if order.call.isSentOnce, !hasOpenedSocket, !recentConnections.contains(ports) {
+            hasDeclinedConnection = true
+            easy.closeConnection(true)
+            return false
+        }
+        wasReady = true
         // A reused connection may have been opened under another rule.
         guard mayConnect(to: NumericAddress.bytes(address)) else {
             refusedAddress = refusedAddress ?? address
             return false
         }
+        (connection, awaitsResponse) = (ports, true)
+        return true
+    }
+
+    /// Whether sending now would repeat a request that its server may have taken.
+    private var wouldRepeat: Bool { order.call.isSentOnce && awaitsResponse && easy.hasSent }
+
+    /// Returns whether the transfer has ended only to leave an idle connection, and prepares it to
+    /// start again on a new one.
+    func prepareToRestart() -> Bool {
+        guard exchange(&hasDeclinedConnection, with: false) else { return false }
+        easy.closeConnection(false)
         return true
     }
 
@@ -132,6 +161,7 @@ final class Transfer {
     /// redirect.
     private func handleHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
+        awaitsResponse = false
         if order.route.proxy != nil, let status = Self.status(in: line),
             status == 407 || (status >= 300 && !wasReady)
         {
@@ -214,6 +244,7 @@ final class Transfer {
         }
         let isRefusedMail = order.call.mail != nil && easy.status >= 400
         guard code == CURLE_OK || isRefusedMail else { return fail(errorKind(of: code)) }
+        if let connection { recentConnections.recordResponse(on: connection) }
         if order.receive != nil { sendHead() }
         order.finish(
             .success(HTTPClientResponse(status: easy.status, headers: headers, body: body))
@@ -239,6 +270,13 @@ final class Transfer {
     private func errorKind(of code: CURLcode) -> HTTPClientError.Kind {
         let reason = unsafe String(cString: curl_easy_strerror(code))
         if let proxyRefusal { return .cannotConnect(describeRefusal(proxyRefusal)) }
+        if wouldRepeat,
+            [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_ABORTED_BY_CALLBACK].contains(
+                code
+            )
+        {
+            return .broken("no response arrived")
+        }
         // A request for a tunnel also counts as sent.
         let hasSent = order.route.proxy == nil ? easy.hasSent : wasReady
         // curl sent the request on a reused connection, lost it, and could not reconnect.

@@ -83,6 +83,7 @@ final class TransferLoop: Sendable {
         var running: [Transfer.Key: Transfer] = [:]
         var keys: [Number: Transfer.Key] = [:]
         var mostRunning = 0
+        let recent = RecentConnections()
         while true {
             let (commands, isStopping) = state.withLock { state in
                 state.isWaiting = false
@@ -92,7 +93,7 @@ final class TransferLoop: Sendable {
             for command in commands {
                 switch command {
                 case .start(let number, let order):
-                    let transfer = Transfer(number, order)
+                    let transfer = Transfer(number, order, reusing: recent)
                     running[transfer.key] = transfer
                     keys[number] = transfer.key
                     multi.add(transfer)
@@ -113,9 +114,13 @@ final class TransferLoop: Sendable {
             multi.keepConnections(upTo: running.count + idle)
             multi.perform()
             while let (key, code) = multi.nextResult() {
-                guard let transfer = running.removeValue(forKey: key) else { continue }
-                keys.removeValue(forKey: transfer.number)
+                guard let transfer = running[key] else { continue }
                 multi.remove(transfer)
+                guard !transfer.prepareToRestart() else {
+                    multi.add(transfer)
+                    continue
+                }
+                (running[key], keys[transfer.number]) = (nil, nil)
                 transfer.finish(code)
             }
             let isIdle = state.withLock { state in

@@ -34,6 +34,10 @@ package final class EndingReasons: Catalogue {
         "container-lost",
         "podman does not know how its container ended: {why}"
     )
+    package let requestUnanswered = PlainSentence(
+        "request-unanswered",
+        "the server may have received the request and done its work"
+    )
     package let podRefused = Sentence<String>(
         "pod-refused",
         "Kubernetes has refused its Pod: {why}"

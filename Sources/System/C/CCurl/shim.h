@@ -71,6 +71,10 @@ static inline CURLMcode ccurl_keep_connections(CURLM *multi, long count) {
   return curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, count);
 }
 
+static inline CURLMcode ccurl_forbid_multiplexing(CURLM *multi) {
+  return curl_multi_setopt(multi, CURLMOPT_PIPELINING, CURLPIPE_NOTHING);
+}
+
 /// `CURLMsg` holds a union.
 static inline CURLcode ccurl_result(const CURLMsg *message) { return message->data.result; }
 

@@ -111,6 +111,7 @@ struct ExecutorCall: Sendable {
         )
         if !executor.token.isEmpty { call.headers.append(("XXL-JOB-ACCESS-TOKEN", executor.token)) }
         call.addresses = addresses
+        call.isSentOnce = path == "run"
         do throws(HTTPClientError) {
             return ExecutorResponse(.success(try await http.send(call)))
         } catch {

@@ -88,6 +88,7 @@ struct HTTPPlan {
         call.addresses = context.addresses
         call.proxy = context.proxy
         call.needsNewConnection = !fallbacks.isEmpty
+        call.isSentOnce = !isSafe || order.spec.nodeLoss == .never
         // A task that sets `Accept-Encoding` gets the body still encoded.
         call.decompressesBody = !headers.contains(named: "accept-encoding")
         if let secret = task.signingSecret {

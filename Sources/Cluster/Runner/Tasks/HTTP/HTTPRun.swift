@@ -159,8 +159,7 @@ extension HTTPRun {
         if let error {
             let next = state.withLock { $0.isEnding ? nil : $0.plan?.fallBack(after: error.kind) }
             guard let next else {
-                let prefix = status.map { "HTTP \($0); the response was cut off: " } ?? ""
-                return finish(.failed("\(prefix)\(error)"))
+                return finish(.failed(Self.reason(for: error, after: status)))
             }
             addNote("\(error). Nothing was sent; trying \(next)")
             return sendRequest()
@@ -171,6 +170,14 @@ extension HTTPRun {
             return finish(.judged(.httpStatus(status), failure: failure))
         }
         sendRequest()
+    }
+
+    /// Explains a request that failed, possibly after its response had begun with `status`.
+    private static func reason(for error: HTTPClientError, after status: Int?) -> Reason {
+        if let status { return .relaying("HTTP \(status); the response was cut off: \(error)") }
+        let reason = Reason.relaying("\(error)")
+        guard case .broken = error.kind else { return reason }
+        return reason.adding(note: Reasons.endings.requestUnanswered())
     }
 
     /// Adds a line to the run's log, on the event loop.
