@@ -12,7 +12,7 @@ package struct HoldDeadline {
     package init(ofHoldFile holdFile: String) { path = holdFile + ".until" }
 
     /// Stores the deadline `end`, which is relative to the machine's current boot.
-    package func extend(until end: MonotonicInstant) throws(SystemError) {
+    package func set(to end: MonotonicInstant) throws(SystemError) {
         let milliseconds = MonotonicInstant(sinceBoot: .zero).duration(to: end).milliseconds
         try FileStore.rewrite(path, with: Array("\(milliseconds)".utf8), mode: 0o600)
     }

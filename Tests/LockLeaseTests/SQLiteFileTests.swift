@@ -280,11 +280,11 @@ import Vocabulary
         let term = HoldDeadline(
             ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
         )
-        try term.extend(until: SystemClock.monotonic.advanced(by: .seconds(3_600)))
+        try term.set(to: SystemClock.monotonic.advanced(by: .seconds(3_600)))
         await dying.shutDown()
         let other = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await other.sessions().map(\.isGone) == [false])
-        try term.extend(until: SystemClock.monotonic)
+        try term.set(to: SystemClock.monotonic)
         #expect(try await other.sessions().map(\.isGone) == [true])
     }
 

@@ -11,7 +11,4 @@ package final class ReportedRun: Sendable {
         self.order = order
         self.report = report
     }
-
-    /// Whether the job would run this again if the node were declared lost now.
-    var isRepeatedIfLost: Bool { order.spec.nodeLoss.limit > 0 }
 }

@@ -55,6 +55,8 @@ package struct RunMachine: Equatable, Sendable {
     private(set) var ending: Ending?
     /// Whether the run's Pod may have started, as ``PodMachine`` reports before each event.
     package var mayPodHaveStarted = false
+    /// Whether the task is known to have exited, although its ending has not been read yet.
+    var hasTaskExited = false
     /// Why the Pod's log was not read; the run's reason says so, which makes a cleanup keep it.
     var podLogError: String?
     /// The Kubernetes Node on which the Pod was last seen.
@@ -205,7 +207,7 @@ package struct RunMachine: Equatable, Sendable {
         grace: Duration,
         at now: MonotonicInstant
     ) -> [Action] {
-        if ending == nil, stop == nil { stop = cause }
+        if ending == nil, !hasTaskExited, stop == nil { stop = cause }
         if state(for: cause) != .lost { isKilledOrTimedOut = true }
         switch phase {
         case .idle where !isKilledOrTimedOut:

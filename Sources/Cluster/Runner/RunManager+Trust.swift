@@ -19,7 +19,8 @@ extension RunManager {
         let grace = trust?.grace ?? self.trust?.grace
         self.trust = trust
         outageRule = trust.map { OutageRule($0, at: SystemClock.wall, SystemClock.monotonic) }
-        endOverdueRuns(grace: grace)
+        // A timer lets the loop first read later renewals, and the exits of tasks that have ended.
+        schedule(at: SystemClock.monotonic) { $0.endOverdueRuns(grace: grace) }
         if let trust { checkOutage(of: trust, at: trust.until) }
     }
 
@@ -46,7 +47,12 @@ extension RunManager {
 
     /// Ends the runs that have no time left; `grace` caps the delay between TERM and KILL.
     private func endOverdueRuns(grace: Duration?) {
-        let overdue = runs.values.filter { !$0.isOverdue && timeLeft(for: $0.order) == .zero }
+        let time = loop.polledAt
+        let wall = SystemClock.wall - time.duration(to: SystemClock.monotonic)
+        let overdue = runs.values.filter {
+            let left = outageRule?.timeLeft(for: $0.order, atMost: .seconds(1), at: wall, time)
+            return !$0.isOverdue && left ?? .zero == .zero
+        }
         guard !overdue.isEmpty else { return }
         log.warning("runs.untrusted", ["count": "\(overdue.count)"])
         for entry in overdue {

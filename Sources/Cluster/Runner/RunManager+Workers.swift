@@ -143,7 +143,7 @@ extension RunManager {
 
     private func checkLeases() {
         isLeaseCheckArmed = false
-        let now = SystemClock.monotonic
+        let now = loop.polledAt
         for (run, lease) in runs.compactMapValues(\.lease) {
             if lease.deadline <= now { close(run, lease.expiry) } else { armLeaseCheck() }
         }

@@ -328,6 +328,9 @@ package actor RunManager: EventLoopActor {
             entry.machine.podMachineName = pod.machineName
             entry.machine.mayPodHaveStarted = pod.mayHaveStarted
         }
+        if case .container = entry.order.spec.task, let container = entry.task as? ContainerRun {
+            entry.machine.hasTaskExited = container.hasExited
+        }
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in entry.machine.handle(event, at: SystemClock.monotonic) {
             switch action {
@@ -520,7 +523,7 @@ extension RunManager {
     }
 
     private func wake() {
-        let now = SystemClock.monotonic
+        let now = loop.polledAt
         if let alarm, alarm <= now { self.alarm = nil }
         for (run, entry) in runs.filter({ $0.value.wakes.contains { $0 <= now } }) {
             entry.wakes.removeAll { $0 <= now }

@@ -30,6 +30,7 @@ package actor RunnerServer: EventLoopActor {
     private var hold: (path: String, lock: FileLock)?
     /// The time until which the hold counts even without its lock, as last written beside the file.
     private var heldUntil: MonotonicInstant?
+    private var isHoldCheckArmed = false
     private(set) var isStopping = false
     /// Whether a stop has finished, so that every run is reported.
     private var hasStopped = false
@@ -95,7 +96,7 @@ package actor RunnerServer: EventLoopActor {
         sendReports()
         node?.close()
         node = nil
-        holdForUnrecordedEnds()
+        updateHold(mayShorten: true)
         hold = nil
     }
 
@@ -103,13 +104,10 @@ package actor RunnerServer: EventLoopActor {
     ///
     /// The report is sent again on each new connection until the store has recorded it.
     func send(_ report: RunReport) {
-        let kept = manager?.assumeIsolated { $0.unrecorded[report.run] }
         if hasGreeted {
             unsentReports.append(report)
             if unsentReports.count == 1 { schedule { $0.sendReports() } }
         }
-        // If runner and node both died now, another node would repeat this finished run.
-        if kept?.isRepeatedIfLost == true { holdForUnrecordedEnds() }
         releaseHold()
     }
 
@@ -229,7 +227,8 @@ package actor RunnerServer: EventLoopActor {
                 return log.error("runner.unreadable-report", ["error": "\(error)"])
             }
             let response = manager.assumeIsolated { $0.handleReport(report) }
-            prolongHold()
+            // The response lets the worker go on, so the hold must come first.
+            updateHold()
             send(.worked(number, response.value))
         case .giveBack(let run): manager.assumeIsolated { $0.giveBack(run) }
         case .handOver(let run): manager.assumeIsolated { $0.handle(.handOver, for: run) }
@@ -238,6 +237,7 @@ package actor RunnerServer: EventLoopActor {
         case .prune(let policy): Task { await prune(policy) }
         case .stop(let grace): stop(grace)
         }
+        updateHold()
     }
 
     /// Answers the node's `hello` with all runs, unrecorded reports and unsent messages, or
@@ -287,20 +287,35 @@ package actor RunnerServer: EventLoopActor {
             guard try lock.tryLock() else { return }
             hold = (path, lock)
             heldUntil = nil
-            prolongHold()
         }
     }
 
-    /// Keeps the node from appearing dead, even if this process dies, until remote workers would
-    /// have cancelled their handlers for lack of a response.
-    private func prolongHold() {
-        if let end = manager?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
-    }
-
-    private func prolongHold(until end: MonotonicInstant) {
-        guard let hold, heldUntil.map({ $0 < end }) ?? true else { return }
+    /// Keeps the node from appearing dead, even if this process dies too, while that would do harm.
+    ///
+    /// That is until workers would have cancelled their handlers for lack of a response. While an
+    /// outcome is unrecorded, it is until the session expires, so that a restarted node can report
+    /// the outcome before anything acts on a loss.
+    private func updateHold(mayShorten: Bool = false) {
+        guard let hold, let manager else { return }
+        let end = manager.assumeIsolated { manager in
+            let expiry = manager.trust.map { $0.until + $0.grace }
+            return [manager.cancelledBy, manager.hasUnrecordedResults ? expiry : nil].compactMap(
+                \.self
+            ).max()
+        }
+        guard end != heldUntil else { return }
+        if let heldUntil, end.map({ $0 < heldUntil }) ?? true, !mayShorten {
+            // Shortening it at once would cost two writes for every run.
+            guard !exchange(&isHoldCheckArmed, with: true) else { return }
+            return schedule(after: .milliseconds(100)) {
+                $0.isHoldCheckArmed = false
+                $0.updateHold(mayShorten: true)
+            }
+        }
         heldUntil = end
-        warnOnError("runner.no-hold") { try HoldDeadline(ofHoldFile: hold.path).extend(until: end) }
+        warnOnError("runner.no-hold") {
+            try HoldDeadline(ofHoldFile: hold.path).set(to: end ?? SystemClock.monotonic)
+        }
     }
 
     private func warnOnError(_ event: String, _ work: () throws -> Void) {
@@ -309,18 +324,8 @@ package actor RunnerServer: EventLoopActor {
 
     /// Releases the hold once there is no node and no run, and so no session to protect.
     private func releaseHold() {
-        guard node == nil else { return }
-        holdForUnrecordedEnds()
-        if manager?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
-    }
-
-    /// Extends the hold until the session expires, so that a restarted node can record outcomes.
-    ///
-    /// Those runs would be lost otherwise, and perhaps repeated.
-    private func holdForUnrecordedEnds() {
-        guard hold != nil, let manager else { return }
-        let (trust, hasEnds) = manager.assumeIsolated { ($0.trust, $0.hasUnrecordedResults) }
-        if let trust, hasEnds { prolongHold(until: trust.until + trust.grace) }
+        updateHold(mayShorten: node == nil)
+        if node == nil, manager?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
     }
 
     private func prune(_ wanted: LogRetention) async {

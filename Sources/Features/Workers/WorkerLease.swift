@@ -97,7 +97,9 @@ package struct WorkerLease: Sendable {
         granting length: Duration = maxLength,
         at now: MonotonicInstant
     ) -> Outcome {
-        guard worker.app == app, item.fence == fence, now < deadline else { return Outcome() }
+        // An end counts for as long as the run is open, since the report may have waited unread.
+        guard worker.app == app, item.fence == fence, now < deadline || end(of: item, worker) != nil
+        else { return Outcome() }
         let becomesOwner =
             isInherited ? item.state != .started : item.asksToStart && cancellation.isEmpty
         if owner == nil, becomesOwner { owner = worker }

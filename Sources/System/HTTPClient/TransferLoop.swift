@@ -79,31 +79,45 @@ final class TransferLoop: Sendable {
         isFreed.withLock { if !$0 { multi.wake() } }
     }
 
+    /// Marks the thread as waiting if it has no commands, and returns whether it has none.
+    private func prepareToWait() -> Bool {
+        state.withLock { state in
+            state.isWaiting = state.commands.isEmpty && !state.isStopping
+            return state.isWaiting
+        }
+    }
+
     private func run() {
         var running: [Transfer.Key: Transfer] = [:]
         var keys: [Number: Transfer.Key] = [:]
         var mostRunning = 0
         let recent = RecentConnections()
+        func cancel(_ number: Number) {
+            guard let key = keys.removeValue(forKey: number),
+                let transfer = running.removeValue(forKey: key)
+            else { return }
+            multi.remove(transfer)
+            transfer.fail(.cancelled)
+        }
         while true {
             let (commands, isStopping) = state.withLock { state in
                 state.isWaiting = false
                 return (exchange(&state.commands, with: []), state.isStopping)
             }
             if isStopping, commands.isEmpty { break }
+            // A transfer that is under way may first read a response that has already arrived.
+            var (started, cancelled) = (Set<Number>(), [Number]())
             for command in commands {
                 switch command {
                 case .start(let number, let order):
                     let transfer = Transfer(number, order, reusing: recent)
                     running[transfer.key] = transfer
                     keys[number] = transfer.key
+                    started.insert(number)
                     multi.add(transfer)
                     order.call.flowControl?.attach { [self] in send(.resume(number)) }
                 case .cancel(let number):
-                    guard let key = keys.removeValue(forKey: number),
-                        let transfer = running.removeValue(forKey: key)
-                    else { continue }
-                    multi.remove(transfer)
-                    transfer.fail(.cancelled)
+                    if started.contains(number) { cancel(number) } else { cancelled.append(number) }
                 case .resume(let number):
                     keys[number].flatMap { running[$0] }?.resume()
                 }
@@ -123,11 +137,8 @@ final class TransferLoop: Sendable {
                 (running[key], keys[transfer.number]) = (nil, nil)
                 transfer.finish(code)
             }
-            let isIdle = state.withLock { state in
-                state.isWaiting = state.commands.isEmpty && !state.isStopping
-                return state.isWaiting
-            }
-            if isIdle { multi.wait() }
+            for number in cancelled { cancel(number) }
+            if prepareToWait() { multi.wait() }
         }
         isFreed.withLock { $0 = true }
         multi.free()

@@ -21,6 +21,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         var isStopping = false
         /// Whether the thread is asleep or about to be, the only case that needs a wake-up call.
         var isAsleep = false
+        var polledAt = MonotonicInstant(sinceBoot: .zero)
 
         /// Records that work has arrived, and returns whether the thread must be woken.
         mutating func markAwake() -> Bool { exchange(&isAsleep, with: false) }
@@ -30,6 +31,9 @@ package final class EventLoop: SerialExecutor, Sendable {
         let due: MonotonicInstant
         let callback: Callback
     }
+
+    /// The most descriptors that one call of `epoll_wait` reports.
+    private static let batchSize = 64
 
     private static let threadKey = {
         var key = pthread_key_t()
@@ -107,7 +111,13 @@ package final class EventLoop: SerialExecutor, Sendable {
         wake(if: isAsleep)
     }
 
-    /// Calls `callback` on the loop's thread once `due` has passed; there is no cancel.
+    /// The time up to which every watched descriptor has been given its turn.
+    ///
+    /// Judge deadlines by this time. After the thread was held up, the clock is ahead of events that
+    /// happened in time and still wait to be read.
+    package var polledAt: MonotonicInstant { state.withLock(\.polledAt) }
+
+    /// Calls `callback` on the loop's thread once ``polledAt`` has reached `due`; there is no cancel.
     package func call(at due: MonotonicInstant, _ callback: @escaping Callback) {
         let isNeeded = state.withLock { state in
             let index = state.timers.partitioningIndex { $0.due <= due }
@@ -168,14 +178,17 @@ package final class EventLoop: SerialExecutor, Sendable {
         unsafe clinux_name_thread(name)
         unsafe pthread_setspecific(Self.threadKey, Unmanaged.passUnretained(self).toOpaque())
         defer { pthread_setspecific(Self.threadKey, nil) }
-        var ready = unsafe [epoll_event](repeating: epoll_event(), count: 64)
+        var ready = unsafe [epoll_event](repeating: epoll_event(), count: Self.batchSize)
         var alarmDue: MonotonicInstant?
+        // When the present turn of all descriptors began, and how many of them it has handled.
+        var turn: (start: MonotonicInstant, count: Int)?
         while true {
             let (jobs, calls, isStopping) = takeQueued()
             for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
             for call in calls { call() }
             if isStopping, jobs.isEmpty, calls.isEmpty { break }
-            let (isSleeping, due) = prepareToSleep()
+            let now = SystemClock.monotonic
+            let (isSleeping, due) = prepareToSleep(at: now, mustPoll: turn != nil)
             if isSleeping, due != alarmDue {
                 setAlarm(due)
                 alarmDue = due
@@ -187,7 +200,15 @@ package final class EventLoop: SerialExecutor, Sendable {
                 Int32(ready.count),
                 isSleeping ? -1 : 0
             )
-            state.withLock { $0.isAsleep = false }
+            let (start, handled) = (turn?.start ?? now, (turn?.count ?? 0) + max(0, Int(count)))
+            turn = state.withLock { state in
+                state.isAsleep = false
+                // The kernel rotates among more ready descriptors than fit into one call.
+                let hasAll =
+                    (0..<Self.batchSize).contains(Int(count)) || handled >= state.readers.count + 2
+                if hasAll { state.polledAt = start }
+                return hasAll ? nil : (start, handled)
+            }
             for index in 0..<max(0, Int(count)) {
                 let descriptor = unsafe clinux_epoll_descriptor(&ready[index])
                 if descriptor == alarm { alarmDue = nil }
@@ -197,9 +218,15 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     /// Marks the loop as asleep if it has no work, and returns that with the next timer's due time.
-    private func prepareToSleep() -> (isSleeping: Bool, due: MonotonicInstant?) {
+    private func prepareToSleep(
+        at now: MonotonicInstant,
+        mustPoll: Bool
+    ) -> (isSleeping: Bool, due: MonotonicInstant?) {
         state.withLock { state in
-            let isIdle = state.jobs.isEmpty && state.calls.isEmpty && !state.isStopping
+            let isTimerDue = state.timers.last.map { $0.due <= now } ?? false
+            let isIdle =
+                state.jobs.isEmpty && state.calls.isEmpty && !state.isStopping && !isTimerDue
+                && !mustPoll
             if isIdle { state.isAsleep = true }
             return (isIdle, state.timers.last?.due)
         }
@@ -207,9 +234,8 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     /// Removes and returns all queued work, with the due timers last.
     private func takeQueued() -> (jobs: [UnownedJob], calls: [Callback], isStopping: Bool) {
-        let now = SystemClock.monotonic
-        return state.withLock { state in
-            while let next = state.timers.last, next.due <= now {
+        state.withLock { state in
+            while let next = state.timers.last, next.due <= state.polledAt {
                 state.timers.removeLast()
                 state.calls.append(next.callback)
             }

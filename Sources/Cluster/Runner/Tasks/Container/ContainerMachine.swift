@@ -57,7 +57,7 @@ struct ContainerMachine: Equatable, Sendable {
     private let hasOwnEntrypoint: Bool
     private let pull: ContainerTask.Pull
     /// The current step; `nil` before the start and after the end.
-    private var step: Step?
+    private(set) var step: Step?
     private var isRepaired = false
     private var isPulled = false
     /// Whether creation was attempted, so that a container may exist.

@@ -79,8 +79,8 @@ struct HTTPPlan {
             ),
             headers: headers,
             body: Array(body.utf8),
-            // The run's own timeout fires first; this one is a backstop.
-            timeout: order.spec.timeout.map { $0 + order.spec.killGrace },
+            // The run has the timeout; curl's own would discard a response that waits to be read.
+            timeout: nil,
             connectTimeout: task.connectTimeout,
             maximumResponse: 1 << 40,
             identity: identity
