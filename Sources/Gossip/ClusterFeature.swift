@@ -97,6 +97,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case keptPods
     /// `node_loss: never`.
     case forbiddenRepetition
+    /// A scheduled time is recorded as cancelled, and by whom.
+    case cancelledTimes
 
     package var since: Release {
         switch self {
@@ -110,16 +112,16 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
-        case .forbiddenRepetition: Release(0, 5, 0)
+        case .forbiddenRepetition, .cancelledTimes: Release(0, 5, 0)
         }
     }
 
-    /// Whether using the feature makes the job list or timers unreadable to an old member.
+    /// Whether using the feature makes the job list, timers or records unreadable to an old member.
     ///
     /// Such a member would continue with its stale jobs and tokens.
     package var breaksOldMembers: Bool {
         switch self {
-        case .storedSecrets, .extendedHooks: true
+        case .storedSecrets, .extendedHooks, .cancelledTimes: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
             .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains,
             .scheduledPauses,

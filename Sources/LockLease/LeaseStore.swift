@@ -247,10 +247,12 @@ package protocol LeaseStore: Sendable {
     func waitingTriggers(in tenant: String?, limit: Int) async throws(StoreError) -> [Trigger]
     /// Cancels and returns an unclaimed trigger of `job`, or returns `nil` if there is none.
     ///
-    /// A waiting scheduled time is recorded as skipped for `overlap`, the reason it had to wait.
+    /// A waiting scheduled time is recorded as cancelled by `author`. Members before 0.5.0 cannot
+    /// read that; for them, pass `nil`, which records an overlap.
     func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger?
 
@@ -457,8 +459,12 @@ extension LeaseStore {
         try await backfill(order, id: id, author: author, posting: [])
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) async throws(StoreError) -> Trigger? {
-        try await cancel(trigger, of: job, posting: [])
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        by author: String
+    ) async throws(StoreError) -> Trigger? {
+        try await cancel(trigger, of: job, by: author, posting: [])
     }
 
     package func kill(_ order: KillOrder) async throws(StoreError) -> RunRecord? {

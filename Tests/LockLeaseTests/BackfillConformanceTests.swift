@@ -146,7 +146,7 @@ import Vocabulary
                 #expect(outlook.due.map(\.id).sorted() == waiting)
                 #expect(outlook.waiting == [job.uid: 300])
             }
-            _ = try await bench.store.cancel(waiting[280], of: job.uid)
+            _ = try await bench.store.cancel(waiting[280], of: job.uid, by: "ann")
         }
     }
 

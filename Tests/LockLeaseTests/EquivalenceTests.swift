@@ -179,7 +179,7 @@ private struct Pair {
         let named = naming(id)
         return (
             "cancel \(id)",
-            { "\(try await $0.cancel(named($0), of: job).map { "\($0)" } ?? "none")" }
+            { "\(try await $0.cancel(named($0), of: job, by: "ann").map { "\($0)" } ?? "none")" }
         )
     }
 

@@ -67,7 +67,7 @@ import Vocabulary
                 inputs: [:],
                 posting: entry("start")
             )
-            _ = try await store.cancel(trigger.id, of: job.uid, posting: entry("cancel"))
+            _ = try await store.cancel(trigger.id, of: job.uid, by: "ann", posting: entry("cancel"))
             _ = try await store.backfill(
                 past,
                 id: RequestID("2"),

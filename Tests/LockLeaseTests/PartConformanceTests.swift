@@ -7,7 +7,7 @@ import Vocabulary
         let flow = try await FlowBench(.sqlite, ["a": ["shards": 300]])
         try await flow.tick("a")
         let part = try await flow.bench.due()[0]
-        _ = try await flow.bench.store.cancel(part.id, of: part.key.job)
+        _ = try await flow.bench.store.cancel(part.id, of: part.key.job, by: "ann")
         #expect(try await flow.take().count == 255)
     }
 

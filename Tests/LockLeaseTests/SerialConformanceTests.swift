@@ -226,7 +226,7 @@ import Vocabulary
         #expect(try await flow.rerun("a").jobs == ["a"])
         // A retry that is taken back has brought no data.
         let start = try #require(try await flow.bench.due().first)
-        _ = try await flow.bench.store.cancel(start.id, of: start.key.job)
+        _ = try await flow.bench.store.cancel(start.id, of: start.key.job, by: "ann")
         #expect(try await flow.mark("a").blocker == .overtaken(Bench.at(120)))
     }
 

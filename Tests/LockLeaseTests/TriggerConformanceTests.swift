@@ -68,17 +68,17 @@ import Vocabulary
         let job = try await bench.put(policy: Bench.policy(.queue))
         let first = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
         let second = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
-        #expect(try await bench.store.cancel(second.id, of: UID("other")) == nil)
-        #expect(try await bench.store.cancel(second.id, of: job.uid) == second)
-        #expect(try await bench.store.cancel(second.id, of: job.uid) == nil)
+        #expect(try await bench.store.cancel(second.id, of: UID("other"), by: "ann") == nil)
+        #expect(try await bench.store.cancel(second.id, of: job.uid, by: "ann") == second)
+        #expect(try await bench.store.cancel(second.id, of: job.uid, by: "ann") == nil)
         _ = try await bench.claim(session, bench.item(job, first)).grant()
-        #expect(try await bench.store.cancel(first.id, of: job.uid) == nil)
+        #expect(try await bench.store.cancel(first.id, of: job.uid, by: "ann") == nil)
         // An instant that was due while a run was under way has a verdict all the same.
         bench.clock.advance(by: .seconds(60))
         _ = try await bench.claim(session, bench.item(job, from: 0, runs: [60]))
         let waiting = try #require(try await bench.store.waitingTriggers(of: job.uid).first)
         #expect(waiting.cause == .queued)
-        _ = try await bench.store.cancel(waiting.id, of: job.uid)
+        _ = try await bench.store.cancel(waiting.id, of: job.uid, by: "ann")
         let skips = try await bench.store.skips(
             of: job.uid,
             from: Bench.at(0),

@@ -59,7 +59,7 @@ extension ChainDesk {
             await chain.desk.done(line)
             let store = chain.desk.yard.store
             for start in try await store.waitingTriggers(in: nil, limit: 9) {
-                _ = try await store.cancel(start.id, of: start.key.job)
+                _ = try await store.cancel(start.id, of: start.key.job, by: "ann")
             }
             // What an acceptance leaves behind; a real one would end the master too.
             let note = HistoryAcceptance(ofEpoch: 1, at: chain.desk.yard.master.context.clock.now)

@@ -175,7 +175,7 @@ extension Workshop {
         // As if the node had died before it could say so, and somebody had cancelled the rest.
         try await shop.pass(.succeeded)
         for start in await shop.waiting() {
-            _ = try await shop.store.cancel(start.id, of: start.key.job)
+            _ = try await shop.store.cancel(start.id, of: start.key.job, by: "ann")
         }
         try await shop.store.post(before.map { .put($0.key, $0.value) })
         #expect(try await shop.catchUp() == [])

@@ -222,10 +222,11 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
         try model.posting(writes, at: clock()) { model throws(StoreError) in
-            model.cancel(trigger, of: job, at: clock())
+            model.cancel(trigger, of: job, by: author, at: clock())
         }
     }
 

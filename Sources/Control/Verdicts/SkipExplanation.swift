@@ -17,7 +17,7 @@ struct SkipExplanation {
     init(_ skip: SkipReason, _ facts: WhyFacts) {
         let (spec, texts, remedies) = (facts.job.spec, Reasons.skips, Reasons.remedies)
         switch skip {
-        case .overlap, .paused, .quota, .after, .superseded: verdict = .skipped
+        case .overlap, .paused, .quota, .after, .superseded, .cancelled: verdict = .skipped
         case .misfire, .window, .limit, .store, .history: verdict = .missed
         }
         switch skip {
@@ -60,6 +60,7 @@ struct SkipExplanation {
             reason = texts.superseded()
             setting = "overlap=replace"
             remedy = facts.setting("overlap=queue", remedies.letItWait())
+        case .cancelled: reason = texts.cancelledBy(facts.skip?.author ?? "")
         case .history: reason = texts.storeRestored()
         }
     }

@@ -32,6 +32,10 @@ package final class SkipReasons: Catalogue {
         "store-away",
         "the store was unavailable, and store_loss=skip does not catch up afterwards"
     )
+    package let cancelledBy = Sentence<String>(
+        "cancelled-by",
+        "it was waiting to start when {author} cancelled it"
+    )
     package let superseded = PlainSentence(
         "superseded",
         """

@@ -93,6 +93,10 @@ package final class WhyReasons: Catalogue {
         "chain-not-begun",
         "the chain's first job, {first}, has no recorded run for this scheduled time"
     )
+    package let firstJobCancelled = Sentence<String>(
+        "first-job-cancelled",
+        "the start of the chain's first job, {first}, was cancelled"
+    )
     package let firstJobOverlapped = Sentence<String>(
         "first-job-overlapped",
         """

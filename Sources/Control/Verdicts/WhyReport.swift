@@ -492,6 +492,7 @@ extension SkipReason {
         switch self {
         case .overlap, .superseded: Reasons.why.firstJobOverlapped(name)
         case .misfire, .window, .limit, .store: Reasons.why.firstJobMissed(name)
+        case .cancelled: Reasons.why.firstJobCancelled(name)
         case .quota: Reasons.why.firstJobOverQuota(name)
         case .history: Reasons.skips.storeRestored()
         // A pause has its own sentence, and a first job waits for no other.

@@ -352,9 +352,12 @@ extension WitnessedStore {
     package func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger? {
-        let cancelled = try await writing { try await $0.cancel(trigger, of: job, posting: writes) }
+        let cancelled = try await writing {
+            try await $0.cancel(trigger, of: job, by: author, posting: writes)
+        }
         return await jobNames.applied(to: cancelled)
     }
 

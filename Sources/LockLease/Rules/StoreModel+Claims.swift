@@ -293,13 +293,23 @@ extension StoreModel {
     }
 
     /// Removes and returns a pending start; for a shard, no further shards are queued either.
-    package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
+    package mutating func cancel(
+        _ id: TriggerID,
+        of job: UID,
+        by author: String?,
+        at now: Instant
+    ) -> Trigger? {
         self.now = now
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
         if trigger.cause.isShard { haltShards(of: job, trigger.key.scheduledTime) }
         withdraw(trigger)
         if trigger.cause.isOfSchedule {
-            put(.single(trigger.key.scheduledTime, because: .overlap), of: job)
+            var skip = SkipRange.single(
+                trigger.key.scheduledTime,
+                because: author == nil ? .overlap : .cancelled
+            )
+            skip.author = author
+            put(skip, of: job)
         }
         countWrite(triggers: true)
         return trigger

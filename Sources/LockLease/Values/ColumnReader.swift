@@ -169,11 +169,10 @@ package struct ColumnReader<Row: SQLRow & ~Copyable> {
 
     /// Reads `since, through, count, reason`.
     package mutating func skip(_ row: borrowing Row) -> SkipRange {
-        SkipRange(
-            from: instant(row),
-            through: instant(row),
-            count: Int(integer(row)),
-            reason: require(SkipReason(rawValue: text(row)), or: .history)
+        let (from, through, count) = (instant(row), instant(row), Int(integer(row)))
+        return require(
+            SkipRange(from: from, through: through, count: count, storedReason: text(row)),
+            or: SkipRange(from: from, through: through, count: count, reason: .history)
         )
     }
 

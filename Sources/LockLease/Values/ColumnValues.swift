@@ -53,3 +53,18 @@ extension ExitStatus {
         }
     }
 }
+
+extension SkipRange {
+    /// The reason as it is stored: its name, and after a space the author, if there is one.
+    package var storedReason: String { reason.rawValue + (author.map { " \($0)" } ?? "") }
+
+    /// Returns `nil` if the reason is unknown to this release.
+    init?(from: Instant, through: Instant, count: Int, storedReason: String) {
+        let parts = storedReason.utf8.split(separator: 0x20, maxSplits: 1).map {
+            String(decoding: $0, as: UTF8.self)
+        }
+        guard let reason = parts.first.flatMap(SkipReason.init) else { return nil }
+        self.init(from: from, through: through, count: count, reason: reason)
+        author = parts.dropFirst().first
+    }
+}

@@ -169,7 +169,7 @@ extension StoredSkip: StoreEncodable {
     package func write(to writer: inout ByteWriter) {
         writer.put(range.from)
         writer.put(Int64(range.count))
-        writer.put(range.reason.rawValue)
+        writer.put(range.storedReason)
         writer.put(at)
     }
 
@@ -177,7 +177,11 @@ extension StoredSkip: StoreEncodable {
         var reader = ByteReader(bytes)
         let from = try reader.instant()
         let count = Int(try reader.number())
-        range = SkipRange(from: from, through: through, count: count, reason: try reader.choice())
+        let reason = try reader.text()
+        guard
+            let range = SkipRange(from: from, through: through, count: count, storedReason: reason)
+        else { throw UnreadableValue() }
+        self.range = range
         at = try reader.instant()
     }
 }

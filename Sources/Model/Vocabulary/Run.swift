@@ -245,6 +245,8 @@ package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case quota
     /// The jobs in `after` did not end in the required state, or not in time.
     case after
+    /// A person cancelled the start while it was waiting.
+    case cancelled
 }
 
 /// A job's skipped scheduled times in `(from, through]`, stored as one row.
@@ -254,6 +256,8 @@ package struct SkipRange: Hashable, Sendable {
     /// The number of scheduled times in the range; 0 if not counted, as after a store restore.
     package var count: Int
     package var reason: SkipReason
+    /// Who cancelled the start, if that is the reason.
+    package var author: String?
 
     package init(from: Instant, through: Instant, count: Int, reason: SkipReason) {
         self.from = from

@@ -236,7 +236,7 @@ extension StoreDelta.Skip {
     var row: [Parameter] {
         [
             .text(job), .instant(skip.range.through), .instant(skip.range.from),
-            .integer(skip.range.count), .text(skip.range.reason.rawValue), .instant(skip.at),
+            .integer(skip.range.count), .text(skip.range.storedReason), .instant(skip.at),
         ]
     }
 }

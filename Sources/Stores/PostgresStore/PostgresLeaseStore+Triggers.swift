@@ -113,6 +113,7 @@ extension PostgresLeaseStore {
     package func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
         try transact(posting: writes) {
@@ -123,7 +124,7 @@ extension PostgresLeaseStore {
                 .triggers(where: "uid=$1 AND id=$2", [.text(job), .integer(trigger.rawValue)]),
             ])
         } decide: { model, now in
-            model.cancel(trigger, of: job, at: now)
+            model.cancel(trigger, of: job, by: author, at: now)
         }
     }
 

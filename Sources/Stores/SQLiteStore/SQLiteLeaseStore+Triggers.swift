@@ -64,6 +64,7 @@ extension SQLiteLeaseStore {
     package func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
         try transact(posting: writes) { file, model, _ in
@@ -71,7 +72,7 @@ extension SQLiteLeaseStore {
             model.add(waiting)
             try file.load(job: waiting.trigger.key.job, into: &model)
         } call: { model, now in
-            model.cancel(trigger, of: job, at: now)
+            model.cancel(trigger, of: job, by: author, at: now)
         }
     }
 

@@ -192,7 +192,7 @@ extension StoreFile {
         let range = skip.range
         let values: [SQLValue] = [
             .text(job.text), .instant(range.through), .instant(range.from),
-            .integer(range.count), .text(range.reason.rawValue), .instant(skip.at),
+            .integer(range.count), .text(range.storedReason), .instant(skip.at),
         ]
         try insert(values, into: "skip(uid, through, since, count, reason, at)", replacing: true)
     }

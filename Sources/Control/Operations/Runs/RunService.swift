@@ -1,5 +1,6 @@
 // Manual starts, and cancelling pending starts.
 
+internal import Gossip
 internal import LockLease
 internal import Manifests
 internal import Platform
@@ -128,6 +129,7 @@ package struct RunService: OperationService {
         let waiting = try await startsToCancel(of: name, expectation, caller)
         let deadline = SystemClock.monotonic + time
         var cancelled: [Trigger] = []
+        let author = fleet.lacking(.cancelledTimes).isEmpty ? caller.name : nil
         var left = waiting.count
         for trigger in waiting.prefix(limit) {
             cancelled += try await cancel([trigger], caller)
@@ -175,7 +177,7 @@ package struct RunService: OperationService {
             let diff = ["instant: \(trigger.key.scheduledTime)"]
             let entry = audit("job.cancel", trigger.name.name, by: caller, diff: diff)
             let found = try await withStore {
-                try await $0.cancel(trigger.id, of: trigger.key.job, posting: entry)
+                try await $0.cancel(trigger.id, of: trigger.key.job, by: author, posting: entry)
             }
             if let found { cancelled.append(found) }
         }

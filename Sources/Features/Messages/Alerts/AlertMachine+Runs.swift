@@ -282,7 +282,7 @@ extension AlertMachine {
         guard let job = skip.job else { return nil }
         let time = skip.range.through
         switch skip.range.reason {
-        case .superseded: return nil
+        case .superseded, .cancelled: return nil
         // With a cooldown, runs drift against the schedule, so even short ones sometimes overlap.
         case .overlap where job.flow.cooldown != nil: return nil
         case .after: return chainIncident(in: skip, job)

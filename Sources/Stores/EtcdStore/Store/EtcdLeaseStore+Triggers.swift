@@ -186,6 +186,7 @@ extension EtcdLeaseStore {
     package func cancel(
         _ trigger: TriggerID,
         of job: UID,
+        by author: String?,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger? {
         try await ready()
@@ -197,7 +198,7 @@ extension EtcdLeaseStore {
                 guard slice.model.jobs[job] != nil else { return nil }
                 try await load(allWaitingFor: job, into: &slice)
                 let (model, cancelled) = try await decide(on: &slice) {
-                    $0.cancel(trigger, of: job, at: gateway.clock)
+                    $0.cancel(trigger, of: job, by: author, at: gateway.clock)
                 }
                 guard let cancelled else { return nil }
                 if try await writeOrWait(slice, model, writes, in: &turn) { return cancelled }
