@@ -68,6 +68,7 @@ export default {
   'a clock is wrong': '时钟不准',
   'a disk is full': '磁盘已满',
   'a job cannot be read': '任务无法读取',
+  'processes of a successful run are ended': '成功运行的遗留进程被结束',
   'a job declaration is rejected': '任务声明被拒绝',
   'a job does not start': '任务未启动',
   'a job fails': '任务失败',

@@ -14,6 +14,7 @@ const kindTexts = () => ({
   'not-started': t`a job does not start`,
   overdue: t`work is overdue`,
   refused: t`a webhook or ping is rejected`,
+  leftovers: t`processes of a successful run are ended`,
   'declaration-refused': t`a job declaration is rejected`,
   late: t`a start is late`,
   'too-long': t`a run takes too long`,

@@ -21,7 +21,7 @@ extension RunMachine {
                 ? Reasons.endings.handlerStopped() : nil,
             state == .lost && unconfirmed == nil && isCutShortByOutage
                 ? Reasons.endings.stoppedByRota() : nil,
-            leftoverNote.map(Reason.relaying),
+            leftoverNote,
             survivedKill ? Reasons.endings.survivedKill() : nil,
         ]
         let whole = notes.reduce(RunEnding(reason)) { $0.adding(note: $1) }.reason

@@ -70,7 +70,7 @@ package struct RunMachine: Equatable, Sendable {
     private(set) var ignoredTerm = false
     private(set) var survivedKill = false
     /// The message about processes that were left behind.
-    private(set) var leftoverNote: String?
+    private(set) var leftoverNote: Reason?
 
     package init(_ rules: Rules) {
         self.rules = rules
@@ -310,10 +310,11 @@ package struct RunMachine: Equatable, Sendable {
     /// Names the leftover processes that are being ended, in the log and in the run's report.
     private mutating func recordLeftovers(_ names: [String]) -> [Action] {
         guard !names.isEmpty else { return [] }
-        let count = names.count == 1 ? "a process" : "\(names.count) processes"
         let some = Set(names).sorted().prefix(8).joined(separator: ", ")
         let note =
-            "\(count) that it left behind \(names.count == 1 ? "was" : "were") ended: \(some)"
+            names.count == 1
+            ? Reasons.endings.leftoverEnded(some)
+            : Reasons.endings.leftoversEnded(names.count, some)
         leftoverNote = note
         return [.note("the task is over; \(note)")]
     }

@@ -187,7 +187,9 @@ extension RunEvent {
     var mayOpenIncident: Bool {
         switch self {
         case .claimed: false
-        case .ended(let run, _): RunState.failures.contains(run.state) || run.state == .killed
+        case .ended(let run, _):
+            RunState.failures.contains(run.state) || run.state == .killed
+                || run.ending.hasEndedLeftovers
         case .skipped: true
         }
     }

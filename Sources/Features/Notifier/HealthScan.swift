@@ -127,6 +127,7 @@ struct HealthScan {
             return alerts.raise(job.incident(.unreadable, reason, since: now, at: now), at: now)
         }
         alerts.recover(job.topic(.unreadable), at: now)
+        if !spec.mayEndLeftoversUnasked { alerts.close(job.topic(.leftovers), as: .ended, at: now) }
         if let failure = job.timers {
             let incident = job.incident(.timers, failure.reason, since: failure.since, at: now)
             alerts.raise(incident, because: failure.reason, causes: failure.causes, at: now)

@@ -84,6 +84,11 @@ extension RunEnding {
     /// Whether this is the report of a run that had already ended once, as lost.
     package var replacesLoss: Bool { has(Reasons.endings.reportedAfterLoss.code) }
 
+    /// Whether Rota ended processes that were still running after the task's command had exited.
+    package var hasEndedLeftovers: Bool {
+        has(Reasons.endings.leftoverEnded.code) || has(Reasons.endings.leftoversEnded.code)
+    }
+
     private func has(_ code: String) -> Bool { details?.reason.codes.contains(code) == true }
 
     /// Whether the worker's build could not read the run's payload, and so has not acted on it.

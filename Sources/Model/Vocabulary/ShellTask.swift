@@ -47,6 +47,11 @@ package struct ShellTask: Hashable, ProcessTask {
     /// Exit codes by which the task says that it had nothing to do.
     package var skipCodes: [Int] = []
     package var leftovers = Leftovers.end
+    /// Whether the user wrote `leftovers: end`, which is also the default.
+    package var endsLeftoversOnPurpose = false
+
+    /// Whether the job says what it wants done with processes that outlive its command.
+    package var statesLeftovers: Bool { leftovers != .end || endsLeftoversOnPurpose }
 
     package init(command: String) {
         form = .line(command)

@@ -267,6 +267,8 @@ extension Incident {
 
     fileprivate var hint: String {
         switch topic.kind.subject {
+        case .job where topic.kind == .leftovers:
+            return "rota job set \(topic.subject) shell.leftovers=wait"
         case .job:
             guard let run = self[.run], topic.kind != .overdue else {
                 return "rota why \(topic.subject)" + (self[.instant].map { " --at \($0)" } ?? "")

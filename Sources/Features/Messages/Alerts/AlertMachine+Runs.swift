@@ -153,6 +153,7 @@ extension AlertMachine {
             change(loss.topic) { $0[.end] = run.state.rawValue }
             close(loss.topic, as: .ended, at: end.time)
         }
+        if run.state.isSuccessful { recordLeftovers(of: end) }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
         let count =
             isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
@@ -168,6 +169,22 @@ extension AlertMachine {
         } else if end.isKill {
             queueNotice(.killed, end)
         }
+    }
+
+    /// Opens an incident if Rota has ended work of a successful run unasked, and else closes it.
+    private mutating func recordLeftovers(of end: RunEnd) {
+        let (run, topic) = (end.run, end.run.topic(.leftovers))
+        guard let job = end.job, self[topic].map({ $0.last <= end.time }) ?? true else { return }
+        guard run.ending.hasEndedLeftovers, job.mayEndLeftoversUnasked else {
+            // Another shard of the same time may have left processes.
+            let isSameTime = self[topic]?[.instant] == run.key.scheduledTime.description
+            if !run.ending.hasEndedLeftovers, !isSameTime { recover(topic, at: end.time) }
+            return
+        }
+        let reason = Reasons.incidents.leftoversUnstated(run.reason).text
+        let incident = Incident(topic, since: end.time, reason: reason, run: run, job: job)
+        guard let known = self[topic] else { return raise(incident, at: end.time) }
+        if known[.run] != run.id.text { addOccurrence(incident) }
     }
 
     /// Closes the incidents that say that `run` takes too long or waits for approval.
@@ -336,4 +353,11 @@ extension Incident.Topic {
 
 extension RunRecord {
     package func topic(_ kind: Incident.Kind) -> Incident.Topic { .init(kind, of: name) }
+}
+
+extension JobSpec {
+    /// Whether Rota would end processes that outlive the command only because that is the default.
+    package var mayEndLeftoversUnasked: Bool {
+        if case .shell(let task) = task { !task.statesLeftovers } else { false }
+    }
 }

@@ -50,6 +50,7 @@ package struct AlertRenderer {
         case .timers: localized("TIMERS", "定时器异常")
         case .overdue: localized("OVERDUE", "逾期")
         case .refused, .declarationRefused: localized("REFUSED", "被拒绝")
+        case .leftovers: localized("PROCESSES ENDED", "遗留进程被结束")
         case .late: localized("LATE", "延迟")
         case .notStarted: localized("NOT STARTED", "未启动")
         case .tooLong: localized("TOO LONG", "运行过久")
@@ -187,6 +188,8 @@ package struct AlertRenderer {
                     "The incident was acknowledged, or a later request replaced the refused one.",
                     "已被确认，或已被之后的请求取代。"
                 )
+            case .ended where topic.kind == .leftovers:
+                localized("The job now says what to do with such processes.", "任务现已指明如何处理此类进程。")
             case .ended where topic.kind == .restore: localized("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
                 localized(

@@ -18,6 +18,8 @@ extension Incident {
         case timers
         /// Webhook deliveries or pings with valid credentials were refused.
         case refused
+        /// A run succeeded, but Rota ended processes of it, and the job does not say that it wants that.
+        case leftovers
         case noWorker = "no-worker"
         /// The jobs that an app's worker declared were refused.
         case declarationRefused = "declaration-refused"
@@ -61,7 +63,7 @@ extension Incident.Kind {
     package var subject: Subject {
         switch self {
         case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late, .timers,
-            .overdue, .refused, .succeeded, .killed:
+            .overdue, .refused, .leftovers, .succeeded, .killed:
             .job
         case .noWorker, .declarationRefused: .app
         case .channelTrouble: .channel
@@ -81,7 +83,8 @@ extension Incident.Kind {
     /// Another kind that implicitly subscribes a policy to this one.
     var impliedBy: Self? {
         [
-            .timers: .failed, .refused: .failed, .declarationRefused: .noWorker,
+            .timers: .failed, .refused: .failed, .leftovers: .failed,
+            .declarationRefused: .noWorker,
             .overdue: .notStarted, .restore: .notStarted, .checkFailed: .nodeDown,
         ][self]
     }
@@ -90,7 +93,7 @@ extension Incident.Kind {
     private var isSubscribable: Bool {
         ![
             .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .notifierTrouble,
-            .valueMissing, .restore,
+            .valueMissing, .restore, .leftovers,
         ]
         .contains(self)
     }

@@ -41,6 +41,10 @@ package final class IncidentReasons: Catalogue {
         "killed-by-drain",
         "it was killed at the deadline of the drain of {node}"
     )
+    package let leftoversUnstated = Sentence<String>(
+        "leftovers-unstated",
+        "its command succeeded, but {what}. Set shell.leftovers to wait, leave or end"
+    )
     package let stillRunning = Sentence<NodeName>("still-running", "it is still running on {node}")
     package let stillWaiting = Sentence<RunID>(
         "still-waiting",

@@ -76,7 +76,7 @@ package struct AttentionView: PayloadStruct {
         package init(_ incidentKind: Incident.Kind) {
             self =
                 switch incidentKind {
-                case .failed, .lost, .succeeded, .killed: .failing
+                case .failed, .lost, .leftovers, .succeeded, .killed: .failing
                 case .noNode: .homeless
                 case .unreadable: .unreadable
                 case .notStarted, .late, .tooLong, .overdue, .refused: .waiting

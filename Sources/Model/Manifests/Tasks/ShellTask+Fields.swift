@@ -120,9 +120,14 @@ extension ShellTask: Document {
             .enumeration,
             help: """
                 What happens to processes that outlive the command. They are killed (`end`), \
-                waited for (`wait`), or left running (`leave`).
+                waited for (`wait`), or left running (`leave`). Without this field, killing any \
+                opens an incident.
                 """
-        ),
+        )
+        .encoded { $0.statesLeftovers }
+        .then { task, members in
+            task.endsLeftoversOnPurpose = task.leftovers == .end && members.has(\.leftovers)
+        },
         skipField(\.skipCodes),
     ]
 

@@ -182,6 +182,14 @@ package final class EndingReasons: Catalogue {
         "server-unconfirmed",
         "its server has not confirmed the end"
     )
+    package let leftoverEnded = Sentence<String>(
+        "leftover-ended",
+        "a process that it left behind was ended: {names}"
+    )
+    package let leftoversEnded = Sentence<Int, String>(
+        "leftovers-ended",
+        "{count} processes that it left behind were ended: {names}"
+    )
     package let survivedKill = PlainSentence(
         "survived-kill",
         "processes of this run did not end after KILL"
