@@ -211,6 +211,8 @@ package struct ClaimItem: Equatable, Sendable {
     package var judgedAt: Instant?
     /// Set while missed times are caught up under `misfire: all(N)`.
     package var catchUp: CatchUpLimit?
+    /// How many scheduled times may wait under `overlap: queue`: the N of `misfire: all(N)`, or one.
+    package var queueLimit = 1
 
     package init(
         job: UID,

@@ -1012,6 +1012,7 @@ export default {
   'misfire-skip': 'misfire: skip 不追补',
   'misfire-edited': 'misfire 当时最多追补最近一次',
   'overlap-one': '{rival}，而 overlap: {overlap} 同时只允许一次运行',
+  'overlap-queue-at-limit': '{rival}，且队列已满；misfire 只允许 {limit} 次运行等待',
   'overlap-queue-full': '{rival}，且已有一次在排队：overlap: queue 只允许一次排队',
   'overlap-limit': '已有[[ {limit} 次||若干次]]运行尚未结束，达到 overlap: {overlap} 的上限',
   'rival-under-way': '运行 {run}（计划于 {due}，在 {node} 上）尚未结束',

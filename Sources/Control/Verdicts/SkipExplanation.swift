@@ -86,7 +86,10 @@ struct SkipExplanation {
             reason = Reasons.skips.overlapOne(otherRun, policy.text)
             remedy = facts.setting("overlap=queue", Reasons.remedies.letOneWait())
         case .queue:
-            reason = Reasons.skips.overlapQueueFull(otherRun)
+            reason =
+                if case .all(let limit) = facts.job.spec.misfire, limit > 1 {
+                    Reasons.skips.overlapQueueAtLimit(otherRun, limit)
+                } else { Reasons.skips.overlapQueueFull(otherRun) }
             remedy = facts.setting("overlap=allow", Reasons.remedies.runConcurrently())
         case .allow(let limit):
             reason = Reasons.skips.overlapLimit(limit, policy.text)

@@ -85,6 +85,10 @@ package final class SkipReasons: Catalogue {
         "overlap-queue-full",
         "{rival} and another was waiting; overlap=queue lets only one run wait"
     )
+    package let overlapQueueAtLimit = Sentence<Reason, Int>(
+        "overlap-queue-at-limit",
+        "{rival} and the queue was full; misfire lets only {limit} runs wait"
+    )
     package let overlapLimit = Sentence<Int?, String>(
         "overlap-limit",
         "[[{limit}||other]] runs were in progress, the most that overlap={overlap} allows"

@@ -7,7 +7,7 @@ package import Vocabulary
 /// The rules, for the planned runs in order:
 /// - A run starts while fewer runs are open than the policy allows. Under `queue` a run that is
 ///   already waiting goes first.
-/// - A scheduled run that cannot start is skipped; under `queue` one of them waits instead.
+/// - A scheduled run that cannot start is skipped; under `queue` it waits while the queue has room.
 /// - Catch-up runs never overlap each other, and none is lost for that reason: those blocked only
 ///   by runs of the same item wait. A run that was open before the item would also have blocked
 ///   them at their scheduled times, so the policy treats them like scheduled runs, except that
@@ -29,24 +29,25 @@ struct OverlapPlan: Equatable {
     /// - Parameters:
     ///   - planned: The runs, oldest first.
     ///   - job: The job before the item.
-    ///   - isQueued: Whether a trigger of cause `queued` waits for it.
-    init(_ planned: [PlannedRun], job: JobCursor, isQueued: Bool) {
+    ///   - queued: How many triggers of cause `queued` wait for it.
+    ///   - limit: How many of those may wait.
+    init(_ planned: [PlannedRun], job: JobCursor, queued: Int, limit: Int) {
         guard job.policy.overlap != .replace else {
             replace(planned, open: job.open)
             return
         }
         let queues = job.policy.overlap == .queue
-        var isQueued = isQueued
+        var queued = queued
         var open = job.open
         for run in planned {
-            let isBusy = open >= job.capacity || (queues && isQueued)
+            let isBusy = open >= job.capacity || (queues && queued > 0)
             if !isBusy {
                 open += 1
                 verdicts.append(.start)
             } else if run.cause == .catchUp, queues || job.hasCapacity {
                 verdicts.append(.wait(.catchUp))
-            } else if queues, !isQueued {
-                isQueued = true
+            } else if queues, queued < limit {
+                queued += 1
                 verdicts.append(.wait(.queued))
             } else {
                 verdicts.append(.skip(.overlap))

@@ -68,10 +68,15 @@ extension StoreModel {
             guard max(to, item.judgedAt ?? to) <= now + tolerance else { return .early(clock: now) }
             var progress = item.catchUp == nil ? nil : catchUpProgress(of: job.uid)
             skips += item.catchUp?.apply(to: &runs, &progress) ?? []
-            let isQueued = pending.values.contains {
+            let queued = pending.values.count {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
-            let plan = OverlapPlan(runs, job: overlapView(job), isQueued: isQueued)
+            let plan = OverlapPlan(
+                runs,
+                job: overlapView(job),
+                queued: queued,
+                limit: item.queueLimit
+            )
             let starts =
                 job.policy.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant) else { return .overQuota }

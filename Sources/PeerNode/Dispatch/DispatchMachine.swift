@@ -347,6 +347,7 @@ package struct DispatchMachine: Sendable {
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
+            if case .all(let limit) = job.spec.misfire { item.queueLimit = limit }
             if job.hasFlow || catchingUp.contains(item.job) {
                 item.snapshot = scheduler.claimContext(
                     for: item,

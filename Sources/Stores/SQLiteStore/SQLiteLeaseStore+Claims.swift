@@ -86,7 +86,7 @@ extension StoreFile {
         switch job.policy.overlap {
         case .forbid, .allow: break
         case .queue:
-            try loadTriggers(where: "uid=? AND cause='queued' LIMIT 1", uid, into: &model)
+            try loadTriggers(where: "uid=? AND cause='queued'", uid, into: &model)
         case .replace:
             try loadTriggers(where: "uid=? AND cause='replacement'", uid, into: &model)
             try loadOpenRuns(of: job, into: &model)

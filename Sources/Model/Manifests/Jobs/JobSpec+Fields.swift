@@ -199,7 +199,8 @@ extension JobSpec: Document {
             help: """
                 Which missed scheduled times are run: the newest (`latest`), none (`skip`), or up \
                 to N, oldest first (`all(N)`). N is at most \
-                \(Manifests.Limits.catchUpRuns.upperBound).
+                \(Manifests.Limits.catchUpRuns.upperBound). With `overlap: queue`, `all(N)` also \
+                lets N times wait instead of one.
                 """,
             example: "all(100)"
         )
