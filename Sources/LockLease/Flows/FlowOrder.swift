@@ -97,6 +97,14 @@ package struct FlowOutcome: Equatable, Sendable {
         case overtaken(Instant)
     }
 
+    /// A safeguard that did not apply to an order that was carried out.
+    package enum Caveat: Equatable, Sendable {
+        /// What the named job's upstream jobs did for this time is no longer known.
+        case conditionUnknown(String)
+        /// The chain runs one scheduled time at a time, and has since moved on to this one.
+        case overtaken(Instant)
+    }
+
     /// The names of the jobs that the order affected.
     package var jobs: [String] = []
     /// The attempt number, for a rerun or a mark.
@@ -106,6 +114,7 @@ package struct FlowOutcome: Equatable, Sendable {
     /// The number of starts that were cancelled.
     package var cancelledCount = 0
     package var blocker: Blocker?
+    package var caveats: [Caveat] = []
 
     package init(jobs: [String] = []) { self.jobs = jobs }
 

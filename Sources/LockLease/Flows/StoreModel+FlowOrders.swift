@@ -76,6 +76,8 @@ extension StoreModel {
             return FlowOutcome(.overtaken(later))
         }
         var before = toRetry.map { step($0.uid, time) }
+        var outcome = FlowOutcome(jobs: toRetry.map(\.name.name))
+        outcome.caveats = zip(before, toRetry).flatMap { caveats(ofRetrying: $0, of: $1) }
         for index in before.indices where !recheckPrecondition(&before[index], of: toRetry[index]) {
             return FlowOutcome(.upstreamNotMet)
         }
@@ -92,7 +94,7 @@ extension StoreModel {
                 restart(step, of: job, time, by: author)
             }
         }
-        return FlowOutcome(jobs: toRetry.map(\.name.name))
+        return outcome
     }
 
     /// Cancels those of `starts` that are queued by a backfill or depend on upstream jobs.

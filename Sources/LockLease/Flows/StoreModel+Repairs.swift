@@ -36,12 +36,13 @@ extension StoreModel {
         if let busy = blockingTime(of: job, time, evenAsFirst: step.shards.count > 0) {
             return FlowOutcome(.chainBusy(busy))
         }
-        if order.scope != .always, let later = overtakingTime(of: step, job, time) {
-            return FlowOutcome(.overtaken(later))
-        }
+        let later = overtakingTime(of: step, job, time)
+        if order.scope != .always, let later { return FlowOutcome(.overtaken(later)) }
+        let caveats = caveats(ofRetrying: step, of: job) + (later.map { [.overtaken($0)] } ?? [])
         guard recheckPrecondition(&step, of: job) else { return FlowOutcome(.upstreamNotMet) }
         var outcome = FlowOutcome(jobs: [job.name.name])
         outcome.attempt = step.attempt + 1
+        outcome.caveats = caveats
         if step.shards.count > 0 {
             outcome.shards = step.shards.count - step.shards.ended + step.shards.failed.count
         }
@@ -66,6 +67,16 @@ extension StoreModel {
         }
         if step.shards.count == 0 { step = rechecked }
         return rechecked.meets(job.flow)
+    }
+
+    /// Reports a precondition of `step` that ``recheckPrecondition(_:of:)`` lacks the data to check.
+    mutating func caveats(ofRetrying step: FlowStep, of job: JobCursor) -> [FlowOutcome.Caveat] {
+        guard job.flow.within != nil, step.phase == .ended, step.isRebuilt || step.meets(job.flow)
+        else { return [] }
+        let isKnown = job.flow.needs.allSatisfy { need in
+            step.awaited[need.name].map { !self.step(need.job, $0).isBlank } ?? false
+        }
+        return isKnown ? [] : [.conditionUnknown(job.name.name)]
     }
 
     /// Starts the next attempt of `step`, with its previous inputs.

@@ -161,6 +161,26 @@ package final class WarningReasons: Catalogue {
         that is already done
         """
     )
+    package let conditionUnchecked = Sentence<String>(
+        "condition-unchecked",
+        """
+        Rota no longer knows how the jobs in the after of {job} ended for this time, so the retry \
+        runs without checking that condition
+        """
+    )
+    package let chainMovedOn = Sentence<Instant>(
+        "chain-moved-on",
+        """
+        this serial chain may have run for {time} since, so the retry may read the data of that time
+        """
+    )
+    package let backfillUnchecked = PlainSentence(
+        "backfill-unchecked",
+        """
+        this period was backfilled before, and the schedule may have changed since, so times from \
+        before the job was created may repeat that work
+        """
+    )
     package let idempotencyKeyRepeated = Sentence<String>(
         "idempotency-key-repeated",
         """

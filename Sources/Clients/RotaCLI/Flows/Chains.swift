@@ -46,6 +46,7 @@ struct Chains: CommandHandler {
         done: String
     ) async throws(Failure) -> ExitCode {
         let answer = try await api.change(request).response
+        for warning in answer.warnings { session.warn(warning.text.sanitized) }
         guard !given.flag("wait") else {
             let end = try await waitForOutcome(of: RunID(given.run), session.deadline())
             if case .chain(let tree, _) = end { show(tree) }

@@ -31,13 +31,8 @@ struct Repairs: CommandHandler {
 
     /// Shows what a retry of each of the runs would do.
     func plan(_ ids: [String]) async throws(Failure) -> ExitCode {
-        var query = RetryPlanQuery()
-        query.isRerun = given.has(Self.again)
-        query.includesChain = given.has(StartCommands.graph)
-        var plans: [Encoded<RetryPlanView>] = []
-        for id in ids {
-            plans.append(try await api.get(Endpoints.planRetry(RunID(id), query: query)))
-        }
+        let plans = try await plans(ids)
+        for warning in plans.flatMap(\.warnings) { session.warn(warning.text.sanitized) }
         let titles = plans.flatMap { $0.jobs + $0.following }.map { "job/\($0)" }
         let value = plans.count == 1 ? plans[0].value : .array(plans.map(\.value))
         session.print(
@@ -45,6 +40,27 @@ struct Repairs: CommandHandler {
                 ?? plans.map { render($0.content) }.joined(separator: "\n")
         )
         return .done
+    }
+
+    /// On a terminal, asks before a retry to which one of Rota's safeguards would not apply.
+    func confirmUnchecked(_ ids: [String]) async throws(Failure) {
+        guard !given.has(RotaTable.confirmed), session.canPrompt else { return }
+        // An old master has no plans; for a missing run, the retry has the better error.
+        let warnings = try await ifFound { try await plans(ids) }?.flatMap(\.warnings) ?? []
+        guard !warnings.isEmpty else { return }
+        for warning in warnings { session.warn(warning.text.sanitized) }
+        try session.confirm("Retry anyway")
+    }
+
+    private func plans(_ ids: [String]) async throws(Failure) -> [Encoded<RetryPlanView>] {
+        var query = RetryPlanQuery()
+        query.isRerun = given.has(Self.again)
+        query.includesChain = given.has(StartCommands.graph)
+        var plans: [Encoded<RetryPlanView>] = []
+        for id in ids {
+            plans.append(try await api.get(Endpoints.planRetry(RunID(id), query: query)))
+        }
+        return plans
     }
 
     private func render(_ plan: RetryPlanView) -> String {

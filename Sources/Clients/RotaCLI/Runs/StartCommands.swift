@@ -65,6 +65,7 @@ struct StartCommands: CommandHandler {
             )
         }
         if given.has(Repairs.plan) { return try await Repairs(session: session).plan(ids) }
+        try await Repairs(session: session).confirmUnchecked(ids)
         if given.has(Self.graph) { return try await Chains(session: session).retry() }
         let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
         let submissions: [Submission] = ids.map { id in

@@ -296,7 +296,7 @@ extension RotaTable {
                     "graph",
                     "Retry every failed job in the run's chain, and their downstream jobs"
                 ),
-                Repairs.again, Repairs.plan,
+                Repairs.again, Repairs.plan, confirmed,
             ],
             examples: [
                 "rota run retry 01JD8ZQ4V0000000000000000A": "",

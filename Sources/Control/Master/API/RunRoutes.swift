@@ -40,6 +40,15 @@ struct RunRoutes: RouteGroup {
         Route(Endpoints.retryRun, .to(.retryRun)) { request in
             // Afterwards, the retry's own success could be mistaken for an earlier one.
             let repetitions = await master.repetitionWarnings(of: request.path)
+            // The retry reports any error of its plan, unless it is a repeated request.
+            let plan = await ifSuccessful {
+                try await operations.repairs.planRetry(
+                    of: request.path,
+                    isAgain: request.query.isRerun,
+                    isWholeChain: false,
+                    as: caller(request)
+                )
+            }
             let trigger = try await operations.repairs.retry(
                 request.path,
                 isAgain: request.query.isRerun,
@@ -47,7 +56,7 @@ struct RunRoutes: RouteGroup {
                 try request.call.requestID()
             )
             var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
-            start.warnings += repetitions
+            start.warnings += repetitions + (plan?.warnings ?? [])
             return start
         }.markedIdempotent
         Route(Endpoints.planRetry, .to(.retryRun), plan)

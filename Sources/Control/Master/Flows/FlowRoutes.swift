@@ -31,8 +31,14 @@ struct FlowRoutes: RouteGroup {
             try await master.use(ofPool: request.path, in: request.tenant)
         }
         Route(Endpoints.retryChain, .to(.retryRun)) { request in
+            let plan = try await operations.repairs.planRetry(
+                of: request.path,
+                isAgain: false,
+                isWholeChain: true,
+                as: caller(request)
+            )
             let jobs = try await operations.runs.retryChain(of: request.path, as: caller(request))
-            return ChainActionView { $0.jobs = jobs }
+            return ChainActionView { ($0.jobs, $0.warnings) = (jobs, plan.warnings) }
         }
         Route(Endpoints.continueChain, .to(.retryRun)) { request in
             guard let scheduledTime = request.query.at else {

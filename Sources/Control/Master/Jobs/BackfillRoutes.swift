@@ -3,6 +3,7 @@
 internal import API
 internal import JobList
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
@@ -27,6 +28,9 @@ struct BackfillRoutes: RouteGroup {
             view.isDryRun = isPlan
             if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
                 view.warnings = await master.overlapWarnings(of: job.uid)
+            }
+            if backfill.mayRepeatBackfill {
+                view.warnings.append(Reasons.warnings.backfillUnchecked())
             }
             return .json(view, status: isPlan ? 200 : 201)
         }

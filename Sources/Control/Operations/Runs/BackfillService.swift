@@ -27,6 +27,8 @@ package struct Backfill: Equatable, Sendable {
     package let pausedFollowers: [String]
     /// The upstream jobs in `after`, whose outcomes decide whether each scheduled time runs.
     package let preconditions: [String]
+    /// Whether it may repeat an earlier backfill's work, which was recorded under other times.
+    package let mayRepeatBackfill: Bool
 }
 
 /// Starts, lists and cancels backfills.
@@ -82,6 +84,7 @@ package struct BackfillService: OperationService {
         try await runs.requireQueueCapacity(of: record, for: times.count) {
             try await write(plan, id: nil, caller, .dryRun).count(where: \.isStart)
         }
+        let wasBackfilled = try await wasBackfilledUnderOtherSchedule(plan)
         let verdicts = try await write(plan, id: id, caller, intent)
         let hasStarts = intent != .dryRun && verdicts.contains(where: \.isStart)
         if hasStarts { await fleet.announceStarts() }
@@ -95,8 +98,34 @@ package struct BackfillService: OperationService {
             id: hasStarts ? id : options.continued,
             isSerial: followers.isEmpty ? nil : !plan.options.isParallel,
             pausedFollowers: paused.map(\.name),
-            preconditions: job.spec.flow.after.keys.sorted()
+            preconditions: job.spec.flow.after.keys.sorted(),
+            mayRepeatBackfill: wasBackfilled
+                && zip(times, verdicts).contains { $0 <= record.createdAt && $1 == .starts }
         )
+    }
+
+    /// Whether the plan's period before the job's creation was backfilled before an edit of the
+    /// schedule, which also changes the times of that period.
+    private func wasBackfilledUnderOtherSchedule(_ plan: Plan) async throws(Problem) -> Bool {
+        let (record, job) = plan.job
+        let edits = job.eras.filter {
+            $0.schedule != job.spec.schedule || $0.timeZone != job.spec.timeZone
+        }
+        guard plan.options.from <= record.createdAt,
+            let editedAt = (edits.map(\.until) + [job.uncertainThrough].compactMap(\.self)).max()
+        else { return false }
+        // The same day's time may have moved out of the requested period.
+        let period =
+            (plan.options.from - .seconds(86_400))
+            ...(min(plan.options.to, record.createdAt) + .seconds(86_400))
+        return try await backfilledRanges(of: record).contains {
+            $0.requestedAt <= editedAt && $0.scheduledTimes.overlaps(period)
+        }
+    }
+
+    private func backfilledRanges(of job: ObjectRecord) async throws(Problem) -> [BackfilledRange] {
+        try await withStore { try await $0.ledger(under: BackfilledRange.prefix(of: job)) }
+            .compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
     }
 
     /// The job's schedules over time, using the calendars in this member's replica.
@@ -117,10 +146,7 @@ package struct BackfillService: OperationService {
         keeping keep: Retention,
         along timeline: JobTimeline
     ) async throws(Problem) -> [ClosedRange<Instant>] {
-        let entries = try await withStore {
-            try await $0.ledger(under: BackfilledRange.prefix(of: job))
-        }
-        let all = entries.compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
+        let all = try await backfilledRanges(of: job)
         let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }
         let near = all.filter { $0.scheduledTimes.overlaps(range) }
         guard let since = near.map(\.requestedAt).min() else { return moved }

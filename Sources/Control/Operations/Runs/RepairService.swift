@@ -74,7 +74,20 @@ package struct RepairService: OperationService {
         }
         let graph = try await runs.graph(around: run.name.name, as: caller)
         let steps = try await runs.steps(in: graph, at: run.key.scheduledTime)
-        return RetryPlanView(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
+        var plan = RetryPlanView(
+            outcome,
+            at: run.key.scheduledTime,
+            in: graph,
+            steps,
+            now: clock.now
+        )
+        plan.warnings = outcome.caveats.map { caveat in
+            switch caveat {
+            case .conditionUnknown(let job): Reasons.warnings.conditionUnchecked(job)
+            case .overtaken(let time): Reasons.warnings.chainMovedOn(time)
+            }
+        }
+        return plan
     }
 
     /// Records that `caller` did a job's work by other means, and lets downstream jobs continue.
@@ -161,11 +174,12 @@ package struct RepairService: OperationService {
                 : try await editor.graph(around: name, tenant: caller.tenant)
             try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: time, caller)
         }
-        let plan = try await runs.submit(.dryRun(.rerun(order)), of: name, run: run.id)
-        if !isAgain, job.spec.isFollower || plan.shards != nil,
+        var plan = try await runs.submit(.dryRun(.rerun(order)), of: name, run: run.id)
+        if job.spec.isFollower || plan.shards != nil,
             let later = try await runs.overtakingTime(of: name, at: time, caller)
         {
-            throw Problems.starts.timeOvertaken(later, name)
+            guard isAgain else { throw Problems.starts.timeOvertaken(later, name) }
+            if plan.caveats.isEmpty { plan.caveats = [.overtaken(later)] }
         }
         return (order, record, plan)
     }

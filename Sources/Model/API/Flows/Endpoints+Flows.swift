@@ -59,6 +59,7 @@ package struct ChainActionView: PayloadStruct {
     package static let schemaName: String? = "Steered"
 
     package var jobs: [String] = []
+    package var warnings: [Reason] = []
 
     package static let table = FieldTable<Self>([
         .always(
@@ -66,7 +67,8 @@ package struct ChainActionView: PayloadStruct {
             \.jobs,
             "The affected jobs; empty if there was nothing to do.",
             as: ["report"]
-        )
+        ),
+        .defaulted("warnings", \.warnings, "The safeguards that a retry has not applied."),
     ])
 }
 

@@ -114,7 +114,7 @@ package struct KillRequest: PayloadStruct {
 extension Field where Owner: Payload {
     /// The field `warnings` of the response to a start.
     static func overlapWarnings(_ path: Path<[Reason]>) -> Self {
-        .defaulted("warnings", path, "Warnings about an earlier run that may still be running.")
+        .defaulted("warnings", path, "Warnings about earlier work that this may overlap or repeat.")
     }
 
     /// The parameter `filter` of endpoints that cover many jobs.

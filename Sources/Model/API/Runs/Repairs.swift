@@ -36,6 +36,7 @@ package struct RetryPlanView: PayloadStruct {
     package var jobs: [String] = []
     package var following: [String] = []
     package var paused: [String] = []
+    package var warnings: [Reason] = []
 
     package static let table = FieldTable<Self>([
         .always("instant", \.scheduledTime, "The scheduled time that all runs would have."),
@@ -63,6 +64,7 @@ package struct RetryPlanView: PayloadStruct {
             "The jobs that would be skipped because they are paused.",
             as: ["mail"]
         ),
+        .defaulted("warnings", \.warnings, "The safeguards that the retry would not apply."),
     ])
 }
 
