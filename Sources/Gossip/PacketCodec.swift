@@ -148,6 +148,8 @@ private enum SignalCode {
     static let ran: UInt8 = 5
     static let notifier: UInt8 = 6
     static let timers: UInt8 = 7
+    static let outageQuestion: UInt8 = 8
+    static let outagePromise: UInt8 = 9
 }
 
 extension ByteWriter {
@@ -198,7 +200,19 @@ extension ByteWriter {
             put(hint.job.text)
             put(hint.at)
             put(Int64(hint.lanes.rawValue))
+        case .outageQuestion(let question):
+            put(byte: SignalCode.outageQuestion)
+            put(question)
+        case .outagePromise(let question, let session):
+            put(byte: SignalCode.outagePromise)
+            put(question)
+            put(session.rawValue)
         }
+    }
+
+    private mutating func put(_ question: OutageQuestion) {
+        put(question.session.rawValue)
+        put(question.askedAt.sinceBoot.milliseconds)
     }
 
     /// Writes times as one base plus small deltas, since most shards are at the same tick.
@@ -233,8 +247,19 @@ extension ByteReader {
             let at = try instant()
             let lanes = UInt16(clamping: try number("lanes", within: Int64(UInt16.max)))
             return .timers(TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: lanes)))
+        case SignalCode.outageQuestion: return .outageQuestion(try outageQuestion())
+        case SignalCode.outagePromise:
+            return .outagePromise(try outageQuestion(), by: SessionID(try number()))
         default: return nil
         }
+    }
+
+    private mutating func outageQuestion() throws(UnreadableValue) -> OutageQuestion {
+        let session = SessionID(try number())
+        return OutageQuestion(
+            of: session,
+            at: MonotonicInstant(sinceBoot: .milliseconds(try number()))
+        )
     }
 
     private mutating func lastNodes() throws(UnreadableValue) -> [LastNode] {

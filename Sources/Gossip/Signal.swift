@@ -1,4 +1,4 @@
-// Time-sensitive hints between members, whose information is also in the store.
+// Time-sensitive messages between members, any of which may be lost.
 
 package import Vocabulary
 
@@ -32,4 +32,8 @@ package enum Signal: Equatable, Sendable {
     case notifier
     /// A job's timers will be due soon; broadcast once, best effort.
     case timers(TimerHint)
+    /// The sender cannot renew its session, and asks whether the receiver has lost the store too.
+    case outageQuestion(OutageQuestion)
+    /// The holder of the session `by` has lost the store too, and postpones any takeover.
+    case outagePromise(OutageQuestion, by: SessionID)
 }

@@ -107,7 +107,7 @@ extension NodeContext {
             let steps: [() async throws -> Void] = [
                 { try await store.addUpRuns() }, { try await pruneRecords(in: store) },
                 { try await store.pruneTotals(at: SystemClock.wall) },
-                { try await pruneTimers(in: store) },
+                { try await pruneTimers(in: store) }, { try await store.prunePeerLists() },
                 {
                     try await operations.payloadForms.recordDefault()
                     try await store.pruneNodeProfiles()

@@ -11,8 +11,10 @@ extension NodeContext {
         let former = await formerSession()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await forgottenRuns.watch(every: .seconds(30), under: monitor) }
-            if let former { group.addTask { await forgottenRuns.close(of: former) } }
-            await sessions.run(resuming: former)
+            if let resumed = former?.resumable {
+                group.addTask { await forgottenRuns.close(of: resumed) }
+            }
+            await sessions.run(after: former)
             group.cancelAll()
         }
     }
@@ -44,12 +46,12 @@ extension NodeContext {
 
     /// Returns the session of this node's previous process, waiting until the store's identity is
     /// known.
-    private func formerSession() async -> SessionID? {
+    private func formerSession() async -> FormerSession? {
         let file = SessionFile(dataFolder: settings.member.dataFolder)
         guard file.exists else { return nil }
         while !Task.isCancelled {
             if let identity = await ifSuccessful({ try await store.identify() }) {
-                do { return try file.session(at: identity.id) } catch {
+                do { return try file.former(at: identity.id) } catch {
                     // Waiting would not repair it. The former session's runs end as lost.
                     log.error("session.unreadable", ["error": "\(error)"])
                     return nil

@@ -197,7 +197,15 @@ extension NodeContext {
 
     private func route(_ update: GossipUpdate) async {
         switch update {
-        case .members(let members): await updateCandidates(members)
+        case .members(let members):
+            await updateCandidates(members)
+            await sessions.observeNow(
+                ifNewAmong: members.aliveNodes.filter { !$0.flags[.sessionLost] }.map(\.name)
+            )
+        case .signal(.outageQuestion(let question), from: let node):
+            await sessions.handle(.asked(question, by: node))
+        case .signal(.outagePromise(let question, let peer), from: _):
+            await sessions.handle(.promised(question, by: peer))
         case .signal(.kill(let order), from: _):
             await runner.kill(order)
         case .signal(.settled(let shards), from: _):
@@ -219,12 +227,14 @@ extension NodeContext {
 
     private func route(_ update: SessionManager.Update) async {
         switch update {
-        case .trusted(let session, let until):
+        case .signal(let signal, let node): await gossip.send(signal, to: node)
+        case .tasksTrusted(let session, let until):
             var trust: SessionTrust?
             if let session, let until {
                 trust = SessionTrust(session: session, until: until, term: settings.session.term)
             }
             await runner.rely(on: trust)
+        case .trusted(let session, let until):
             await dispatcher.handle(.trusted(session, until: until))
             if let session { saveSessionTask.request(session) }
         case .renewal(let renewal):

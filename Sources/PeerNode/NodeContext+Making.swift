@@ -57,7 +57,8 @@ private struct NodeBuilder {
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps.registry) {
             eventQueue.post(.apps)
         }
-        let dispatcher = dispatcher(services, operations) { update in
+        let sessions = try sessionManager(store)
+        let dispatcher = dispatcher(services, operations, sessions) { update in
             // These actors all run on this loop, so a start waits for nothing else. Completions
             // bypass the event queue too, because a stopping node would miss them there.
             switch update {
@@ -87,7 +88,7 @@ private struct NodeBuilder {
             spans: spans,
             dispatcher: dispatcher,
             zones: zones,
-            sessions: sessionManager(store),
+            sessions: sessions,
             eventQueue: eventQueue,
             client: client,
             broker: broker,
@@ -157,8 +158,12 @@ private struct NodeBuilder {
         )
     }
 
-    private func sessionManager(_ store: any LeaseStore) -> SessionManager {
-        SessionManager(
+    private func sessionManager(_ store: any LeaseStore) throws -> SessionManager {
+        var timing = settings.session
+        // SQLite has no failover, and sees at once when a node is gone.
+        timing.extendsInOutages =
+            if case .sqlite = try StoreURL(settings.member.storeURL) { false } else { true }
+        return SessionManager(
             loop: loop,
             store: store,
             identity: NodeIdentity(
@@ -167,7 +172,7 @@ private struct NodeBuilder {
                 processID: Machine.processID,
                 address: address
             ),
-            settings: settings.session,
+            settings: timing,
             log: log,
             notify: { eventQueue.post(.session($0)) }
         )
@@ -227,6 +232,7 @@ private struct NodeBuilder {
     private func dispatcher(
         _ services: MemberServices,
         _ operations: Operations,
+        _ sessions: SessionManager,
         notify: @escaping @Sendable (Dispatcher.Update) -> Void
     ) -> Dispatcher {
         let (me, slots) = (settings.member.name, settings.slots)
@@ -249,6 +255,7 @@ private struct NodeBuilder {
                 seed: SecureRandom.seed()
             ),
             log: log,
+            protectedSessions: { try await sessions.protected(among: $0) },
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica)
                 do throws(StoreError) { try await addStoreOnlyNodes(to: &jobs, services) } catch {

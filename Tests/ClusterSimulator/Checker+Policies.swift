@@ -41,6 +41,7 @@ extension Checker {
         let at = world.time(of: target.instant)
         switch reason {
         case .after: return "it comes after no job"
+        case .cancelled: return "nobody has cancelled it"
         case .quota: return "no tenant has a quota"
         case .overlap:
             return specs.contains { $0.overlap != .allow(limit: nil) && $0.overlap != .replace }
@@ -167,7 +168,7 @@ extension Checker {
     private func judge(_ older: Evidence.Start, _ newer: Evidence.Start) {
         let isExcused = [older, newer].contains { start in
             guard let claim = inspector.claimed[start.run] else { return false }
-            let isTakenOver = claim.state == .lost || claim.isForgotten
+            let isTakenOver = claim.state == .lost || claim.isTakenOver || claim.isForgotten
             return isTakenOver && !couldForesee(newer, on: start.node, since: claim.at)
                 && (!evidence.isCalm(start.node, claim.at, newer.at)
                     || !evidence.isCalmForAll(claim.at, newer.at))

@@ -166,6 +166,13 @@ struct Checker {
         }
         var verdicts: [Instant: Int] = [:]
         for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
+            // A run that was given back too late is a skip.
+            let time = run.key.scheduledTime
+            if run.state == .returned,
+                account.skips.contains(where: { $0.through == time && $0.count == 1 })
+            {
+                continue
+            }
             verdicts[run.key.scheduledTime, default: 0] += 1
         }
         for trigger in account.waiting where trigger.key.attempt == 1 && !trigger.cause.isByHand {

@@ -14,6 +14,8 @@ struct Inspector {
         let at: Int64
         var state = RunState.open
         var closedAt: Int64?
+        /// Whether another node has closed it, so that its own node's report may still change it.
+        var isTakenOver = false
         /// A rolled-back store knows nothing of it.
         var isForgotten = false
     }
@@ -106,7 +108,9 @@ struct Inspector {
 
     mutating func ended(_ session: SessionID, _ world: World) {
         for (run, claim) in claimed where claim.record.session == session && claim.state.isOpen {
-            if world.store.model.run(run)?.state == .lost { close(run, .lost, world) }
+            if let record = world.store.model.run(run), record.state == .lost {
+                lost([record], world)
+            }
         }
     }
 
@@ -278,7 +282,9 @@ struct Inspector {
                 report("I6", name, "finished under \(completion.fence)", world)
             }
             guard claim.state.isOpen else {
-                if claim.state != completion.state {
+                if claim.isTakenOver, claim.state == .lost {
+                    claimed[completion.run]?.state = completion.state
+                } else if claim.state != completion.state {
                     let text = "\(completion.run) was \(claim.state), is \(completion.state)"
                     report("I6", name, text, world)
                 }
@@ -307,24 +313,26 @@ struct Inspector {
     ) {
         let hasBegun = startedRuns.contains(run.id)
         let spec = edits[run.key.job]?.first { $0.revision == run.revision }?.job?.spec
-        let wantsNoLateStart = spec?.storeLoss == .skip && run.cause == .schedule
+        let wantsNoLateStart =
+            (spec?.storeLoss == .skip || spec?.misfire == .skip) && run.cause == .schedule
         // Nobody else can run a shard that belongs to one node.
-        if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node),
-            !wantsNoLateStart
-        {
+        if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node) {
             report("I22", run.name.name, "\(run.key) never began, and was dropped", world)
         }
         guard completion.state == .returned else { return }
         if hasBegun { report("I22", run.name.name, "\(run.key) began, and was given back", world) }
         let isWanted =
             current(run.key.job)?.job != nil && world.store.model.run(run.id)?.kill == nil
-        if isWanted, outcome == .recorded(retry: nil) {
+        if isWanted, !wantsNoLateStart, outcome == .recorded(retry: nil) {
             report("I22", run.name.name, "\(run.key) was given back to nobody", world)
         }
     }
 
     mutating func lost(_ records: [RunRecord], _ world: World) {
-        for record in records { close(record.id, .lost, world) }
+        for record in records {
+            close(record.id, .lost, world)
+            claimed[record.id]?.isTakenOver = true
+        }
     }
 
     mutating func answered(_ run: RunID, as state: RunState, _ world: World) {

@@ -90,6 +90,18 @@ package enum Mutant: String, CaseIterable, Sendable {
     case outageEndsAll = "outage-ends-all"
     /// No task is ended while its node cannot reach the store.
     case outageEndsNone = "outage-ends-none"
+    /// A runner that has stood still acts on its deadlines before it reads the exits that wait.
+    case deadlineBeforeExit = "deadline-before-exit"
+    /// A failure that is reported after a takeover leaves the run lost.
+    case lateFailureIgnored = "late-failure-ignored"
+    /// A task that was stopped in an outage counts as one whose end is unknown.
+    case stoppedTakenForUnknown = "stopped-taken-for-unknown"
+    /// No node asks its peers in an outage.
+    case outageNotExtended = "outage-not-extended"
+    /// A node goes on without the store although its peers have promised nothing.
+    case promiseAssumed = "promise-assumed"
+    /// A node takes runs over at once, whether or not their node has asked it.
+    case peerListIgnored = "peer-list-ignored"
     /// The store lists only the oldest starts of the whole cluster.
     case oneWindowOfStarts = "one-window-of-starts"
     /// A new jitter also moves the times that have run, or are waiting out their delay.

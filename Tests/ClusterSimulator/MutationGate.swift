@@ -49,6 +49,9 @@ package enum MutationGate {
         case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
         case .outageEndsAll: [.storeAway]
         case .outageEndsNone: [.cutStore, .settings]
+        case .deadlineBeforeExit, .lateFailureIgnored: [.pause]
+        case .stoppedTakenForUnknown: [.cutStore, .settings]
+        case .outageNotExtended, .promiseAssumed, .peerListIgnored: [.outages, .settings]
         case .oneWindowOfStarts: [.settings]
         case .jitterMovesAtOnce: [.settings, .edits]
         case .cancelByEarlierLook: [.timers]
@@ -70,7 +73,8 @@ package enum MutationGate {
             let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
                 .troubles
                 // Most other troubles would excuse the overlap.
-                .filter { _ in mutant != .outageEndsNone }
+                .filter { _ in mutant != .outageEndsNone && !needed(for: mutant).contains(.outages)
+                }
             let troubles = Trouble.allCases.filter {
                 drawn.contains($0) && ![.blackout, .flows, .quickRetries].contains($0)
                     || needed(for: mutant).contains($0)

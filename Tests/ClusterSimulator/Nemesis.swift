@@ -9,6 +9,8 @@ internal import Vocabulary
 final class Nemesis {
     unowned let world: World
     private let end: Int64
+    /// Until when the cluster recovers from the last of the `outages`.
+    private var outageEnd: Int64 = 0
     private var backup: (model: ModelStore, at: Int64)?
     /// How long after a trouble nobody is expected to be on time.
     private var recovery: Int64 { world.setup.term * 3 + 5_000 }
@@ -91,6 +93,7 @@ final class Nemesis {
             node.leave()
             world.after(length + 31_000, "return") { node.start() }
         case .cutStore: cut(\.cutFromStore, marks: true)
+        case .outages: causeOutage()
         case .cutPeers: cut(\.cutFromPeers, marks: false)
         case .clock: setClock(anyNode, error: world.draw(-400...400))
         case .wildClock:
@@ -181,6 +184,43 @@ final class Nemesis {
     }
 
     // MARK: The store
+
+    /// The store is away for all nodes, or for all but one that knows them or is new to them.
+    private func causeOutage() {
+        guard world.now >= outageEnd else { return }
+        let (term, odd) = (world.setup.term, anyNode)
+        let length = world.draw(term...world.pick([term * 4, .minutes(4), .minutes(8)]))
+        outageEnd = world.now + term * 4 + length + .minutes(7) + recovery
+        world.evidence.trouble(nil, from: world.now, to: outageEnd)
+        func cutOthers() {
+            world.say("all but \(odd.name) are cut off for \(length) ms")
+            let others = Set(world.nodes.map(\.index)).subtracting([odd.index])
+            world.network.cutFromStore.formUnion(others)
+            world.after(length, "mend") { [unowned world] in
+                world.network.cutFromStore.subtract(others)
+                world.pulse()
+            }
+        }
+        switch world.draw(0...2) {
+        case 0:
+            world.say("the store is away for \(length) ms")
+            if Set(world.setup.troubles).isSubset(of: [.outages, .settings]),
+                !world.setup.isOnOneHost, length < .minutes(4)
+            {
+                world.plainFailover = world.now..<world.now + length + term
+            }
+            world.restartStore(for: length)
+        case 1: cutOthers()
+        default:
+            odd.losePower()
+            odd.disk = SimulatedNode.Disk()
+            world.after(term * 4, "newcomer") { [unowned self] in
+                guard !world.evidence.isHealing else { return }
+                cutOthers()
+                odd.start()
+            }
+        }
+    }
 
     private func harmStore(_ trouble: Trouble) {
         let length: Int64 = length

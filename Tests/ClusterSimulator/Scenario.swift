@@ -60,8 +60,11 @@ package struct Scenario: Sendable {
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
         let isLate = {
-            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers, .settings]
-                .contains($0)
+            [
+                Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers, .settings,
+                .outages,
+            ]
+            .contains($0)
         }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
@@ -151,7 +154,8 @@ package struct Scenario: Sendable {
         }
         if world.evidence.violations.isEmpty {
             nemesis.heal()
-            world.run(until: world.now + setup.term * 8 + .minutes(4))
+            // A node that is new to a dead one takes its runs over after six minutes.
+            world.run(until: world.now + setup.term * 8 + .minutes(7))
             Checker(world).run()
             world.alerting?.finish()
             world.timerClients?.finish()

@@ -31,8 +31,19 @@ extension SimulatedNode {
         }
     }
 
+    /// Runs `work` after `delay`, and after the events that have waited while the process stood still.
+    func afterWaitingExits(_ delay: Int64, _ tag: StaticString, _ work: @escaping () -> Void) {
+        world.after(delay, on: self, tag) { [unowned self] in
+            if world.mutant == .deadlineBeforeExit {
+                work()
+            } else {
+                world.after(0, on: self, tag, work)
+            }
+        }
+    }
+
     private func checkOutage(_ trust: SessionTrust, _ rule: OutageRule, in delay: Int64) {
-        world.after(delay, on: self, "outage") { [unowned self] in
+        afterWaitingExits(delay, "outage") { [unowned self] in
             guard runnerTrust == trust, !runs.isEmpty else { return }
             for run in runs.keys.sorted() where runs[run]?.isOverdue == false {
                 guard let order = runs[run]?.order, order.session == trust.session else { continue }
@@ -49,6 +60,14 @@ extension SimulatedNode {
     /// Judges the scheduled runs of jobs that were never edited, while clocks are about right.
     private func checkNeed(toEnd order: RunOrder) {
         let (spec, key) = (order.spec, order.grant.key)
+        if world.plainFailover.contains(world.now) {
+            world.evidence.report(
+                "I26",
+                at: world.now,
+                order.name.name,
+                "\(key) was ended in a plain failover"
+            )
+        }
         guard order.grant.cause == .schedule, world.inspector.edits[key.job]?.count == 1,
             world.setup.hasTrueClocks, world.evidence.rollbacks == 0,
             let cron = spec.schedule.flatMap({ SlowCron($0, zone: spec.timeZone) })

@@ -40,7 +40,12 @@ extension SimulatedNode {
         for action in actions {
             switch action {
             case .start: launch(run)
-            case .end(let signal): runs[run]?.task?.signal(signal)
+            case .end(let signal):
+                if let task = runs[run]?.task, task.stoppedAt == nil {
+                    task.stoppedAt = world.now
+                    if case .sessionLost = event { task.wasStoppedInOutage = true }
+                }
+                runs[run]?.task?.signal(signal)
             case .checkTree:
                 world.after(0, on: self, "tree") { [unowned self] in
                     let isAlive = runs[run]?.task?.isAlive ?? false
@@ -48,7 +53,7 @@ extension SimulatedNode {
                 }
             case .nameLeftovers, .leave, .closeOutput, .note: break
             case .wake(let instant):
-                world.after(delay(until: instant), on: self, "run") { [unowned self] in
+                afterWaitingExits(delay(until: instant), "run") { [unowned self] in
                     handle(.deadlineReached, for: run)
                 }
             case .finish(let state, let exit, let ending):
@@ -56,6 +61,17 @@ extension SimulatedNode {
                 disk.journal.remove(run)
                 finished.insert(run)
                 let grant = active.order.grant
+                // The runner needs a moment to learn of an exit, but no deadline comes before it.
+                if [.lost, .timedOut].contains(state), !isLeaving, let task = active.task,
+                    let end = task.ownEnd, end < task.stoppedAt ?? .max
+                {
+                    world.evidence.report(
+                        "I25",
+                        at: world.now,
+                        active.order.name.name,
+                        "\(grant.key) ended by itself, and is \(state)"
+                    )
+                }
                 let report = RunReport(
                     run: run,
                     key: grant.key,
@@ -88,10 +104,15 @@ final class SimulatedTask {
     let host: Int
     let boot: Int
     let life: Int
-    private let fails: Bool
+    let fails: Bool
     private let ignoresTerm: Bool
     private var due: Int64
     private(set) var isAlive = true
+    /// When it ended by itself, when its runner first signalled it, and whether it died of that.
+    private(set) var ownEnd: Int64?
+    var stoppedAt: Int64?
+    private(set) var hasDiedOfSignal = false
+    var wasStoppedInOutage = false
 
     init(_ order: RunOrder, on node: SimulatedNode, length: Int64, fails: Bool, isDeaf: Bool) {
         world = node.world
@@ -106,6 +127,7 @@ final class SimulatedTask {
         let expected = due
         world.after(due - world.now, "task") { [unowned self] in
             guard isAlive, due == expected else { return }
+            ownEnd = world.now
             end(with: .code(fails ? 1 : 0))
         }
     }
@@ -139,6 +161,7 @@ final class SimulatedTask {
 
     private func end(with status: ExitStatus) {
         isAlive = false
+        hasDiedOfSignal = ownEnd == nil
         world.evidence.taskEnded(run, at: world.now)
         let node = world.nodes[host]
         guard node.isUp, node.life == life else { return }

@@ -17,7 +17,17 @@ extension SimulatedNode {
                     if case .views(let views) = reply { handle(.observed(views)) }
                 }
             case .expire(let session, let beat): expire(session, beat)
-            case .takeOver(let dead, let age): takeOver(dead, endedFor: age)
+            case .takeOver(let dead): takeOver(dead)
+            case .storePeers(let list, let session):
+                ask(isWriting: true) { [unowned world] in
+                    world.peerLists[session] = list
+                } then: { [unowned self] done, _ in
+                    handle(.peersStored(of: session, hasSucceeded: done != nil))
+                }
+            case .ask(let peer, let question): ask(peer, question)
+            case .promise(let question, let ours, let peer):
+                send(.promised(question, by: ours), to: peer)
+            case .extendTrust(let session): rely(on: session, until: sessions.tasksTrustedUntil)
             case .trust(let session, let until): trust(session, until)
             case .wake(let instant):
                 world.after(delay(until: instant), on: self, "session") { [unowned self] in
@@ -72,15 +82,46 @@ extension SimulatedNode {
         reach(.betweenObserveAndExpire)
         world.after(0, on: self, "expire") { [unowned self] in
             ask(.expire(dead, beat)) { [unowned self] reply in
-                if case .expired(true) = reply { takeOver(dead, endedFor: .zero) }
+                if case .expired(true) = reply { takeOver(dead) }
             }
         }
     }
 
-    private func takeOver(_ dead: SessionID, endedFor age: Duration) {
-        guard let session else { return }
-        ask(.takeOver(dead, by: session, endedFor: age)) { [unowned self] reply in
-            if case .lost(let lost) = reply, lost.count >= 100 { takeOver(dead, endedFor: age) }
+    private func ask(_ peer: NodeName, _ question: OutageQuestion) {
+        if world.mutant == .promiseAssumed,
+            let session = world.nodes.first(where: { $0.name == peer })?.session
+        {
+            world.after(1, on: self, "promise") { [unowned self] in
+                handle(.promised(question, by: session))
+            }
+        }
+        send(.asked(question, by: name), to: peer)
+    }
+
+    private func send(_ event: SessionMachine.Event, to peer: NodeName) {
+        guard let node = world.nodes.first(where: { $0.name == peer }) else { return }
+        world.carry(from: index, to: node, "outage") { [unowned node] in node.handle(event) }
+    }
+
+    /// For how long the runs of `dead` have been free to take over, given the stored `list`.
+    func takeoverAge(of dead: SessionID, with list: PeerList?) -> Duration {
+        sessions.takeoverAge(
+            of: dead,
+            with: world.mutant == .peerListIgnored ? nil : list,
+            at: monotonic
+        )
+    }
+
+    private func takeOver(_ dead: SessionID) {
+        ask(isWriting: false) { [unowned world] in
+            world.peerLists[dead]
+        } then: { [unowned self] list, _ in
+            guard let list, let session, case let age = takeoverAge(of: dead, with: list),
+                age >= .zero
+            else { return }
+            ask(.takeOver(dead, by: session, endedFor: age)) { [unowned self] reply in
+                if case .lost(let lost) = reply, lost.count >= 100 { takeOver(dead) }
+            }
         }
     }
 
@@ -89,9 +130,13 @@ extension SimulatedNode {
             world.say("\(name) has lost its session")
             provenUntil = 0
             let grace = Duration.milliseconds(world.setup.term / 2)
-            for run in runs.keys.sorted() { handle(.sessionLost(grace: grace), for: run) }
+            let open = runs.keys.sorted()
+            afterWaitingExits(0, "lost") { [unowned self] in
+                for run in open { handle(.sessionLost(grace: grace), for: run) }
+            }
         }
-        rely(on: session, until: until)
+        disk.session = session ?? disk.session
+        rely(on: session, until: sessions.tasksTrustedUntil ?? until)
         handle(.trusted(session, until: until))
     }
 }

@@ -75,9 +75,13 @@ extension SimulatedNode {
             let timers = world.store.model.timers(.page(job, .running, after: nil, limit: .max))
             running.add(timers, through: through)
             running.liveSessions = Set(world.store.model.sessions.filter(\.isLive).map(\.id))
-            return running
-        } then: { [unowned self] running, _ in
-            guard let running else { return }
+            return (running, world.peerLists)
+        } then: { [unowned self] (answer: (RunningTimers, [SessionID: PeerList])?, _) in
+            guard var (running, lists) = answer else { return }
+            for session in running.endedSessions.sorted()
+            where takeoverAge(of: session, with: lists.removeValue(forKey: session)) < .zero {
+                running.liveSessions.insert(session)
+            }
             for (key, attempt) in running.runs
             where world.mutant == .lostTimerReturned
                 && !running.liveSessions.contains(attempt.session)
@@ -99,7 +103,7 @@ extension SimulatedNode {
     }
 
     /// Has `work` done at the store; `then` gets its answer, or else whether it may have been done.
-    private func ask<Answer>(
+    func ask<Answer>(
         isWriting: Bool,
         _ work: @escaping () throws(StoreError) -> Answer,
         then: @escaping (Answer?, _ isUnknown: Bool) -> Void

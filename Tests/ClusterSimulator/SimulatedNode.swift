@@ -24,6 +24,7 @@ final class SimulatedNode {
         var records: [ObjectKey: ObjectRecord] = [:]
         var position = Position.start
         var seen: HistoryCheckpoint?
+        var session: SessionID?
         /// Runs with a note that they are about to start or under way.
         var journal: Set<RunID> = []
     }
@@ -60,7 +61,10 @@ final class SimulatedNode {
     var disk = Disk()
 
     // The session.
-    var sessions = SessionMachine(settings: SessionSettings())
+    var sessions = SessionMachine(
+        settings: SessionSettings(),
+        at: MonotonicInstant(sinceBoot: .zero)
+    )
     var session: SessionID? { dispatch.session }
     /// The same, as the checks work it out: from true times, by this machine's boot clock.
     var provenUntil: Int64 = 0
@@ -178,8 +182,9 @@ final class SimulatedNode {
     }
 
     private func forgetProcess() {
-        let machines = SessionSettings.scaled(to: world.setup.term)
-        sessions = SessionMachine(settings: machines)
+        var settings = SessionSettings.scaled(to: world.setup.term)
+        settings.extendsInOutages = !world.setup.isOnOneHost && world.mutant != .outageNotExtended
+        sessions = SessionMachine(settings: settings, succeeding: disk.session, at: monotonic)
         provenUntil = 0
         witness = HistoryWitness(seen: disk.seen)
         toldWrites = (0, 0)

@@ -73,6 +73,9 @@ package enum Trouble: String, CaseIterable, Sendable {
     /// Every field of schedules is edited, some jobs have long tasks or an `outage_grace`, and one
     /// has a backlog that cannot start; no seed draws it by itself.
     case settings
+    /// For up to eight minutes, the store is away for all nodes, or for all but one, which may be
+    /// new; no seed draws it by itself.
+    case outages
 }
 
 /// Where a process may stop or die, exactly.

@@ -244,6 +244,17 @@ extension World {
                 completions[index].state = .lost
             }
         }
+        let sent = completions
+        for (index, end) in sent.enumerated() {
+            let isLate = store.model.run(end.run)?.state == .lost
+            guard
+                mutant == .lateFailureIgnored && isLate && end.state == .failed
+                    || mutant == .stoppedTakenForUnknown && end.state == .lost
+            else { continue }
+            (completions[index].state, completions[index].ending) = (
+                .lost, RunEnding(Reasons.endings.sessionLost())
+            )
+        }
         if mutant == .finishWithoutFence {
             for completion in completions { store.model.forgeOpen(completion.run) }
             if let run = completions.first.flatMap({ store.model.run($0.run) }) {
@@ -260,6 +271,7 @@ extension World {
             ? completions.map { _ in FinishOutcome.stale(.lost) }
             : store.model.finish(session, completions: completions, at: storeClock)
         inspector.finished(completions, outcomes, self)
+        for end in sent { checkConclusion(of: end) }
         return outcomes
     }
 

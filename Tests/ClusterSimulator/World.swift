@@ -23,6 +23,10 @@ final class World {
     let epoch: Instant
     var setup: Setup
     let mutant: Mutant?
+    /// What the nodes have stored about their peers.
+    var peerLists: [SessionID: PeerList] = [:]
+    /// The time during which the store is away for all nodes, and nothing else is wrong.
+    var plainFailover: Range<Int64> = 0..<0
     var chance: SeededGenerator
     private(set) var now: Int64 = 0
     private(set) var events = 0

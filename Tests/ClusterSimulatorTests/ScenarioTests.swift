@@ -21,6 +21,13 @@ import Testing
         #expect(outcomes[0].trace != outcomes[1].trace)
     }
 
+    @Test(.tags(.randomized), arguments: 1...3 as ClosedRange<UInt64>)
+    func `outlast failovers, and keep tasks apart when only some nodes lose the store`(seed: UInt64)
+    {
+        let scenario = Scenario(seed: seed, troubles: [.settings, .outages], hours: 1)
+        #expect(scenario.run().violations.isEmpty, "\(scenario.command)")
+    }
+
     @Test func `in health write once a run`() {
         let outcome = Scenario(seed: 3, troubles: [], hours: 2).run()
         #expect(outcome.violations.isEmpty)

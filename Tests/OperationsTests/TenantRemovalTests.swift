@@ -91,7 +91,8 @@ private struct Furnisher {
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
-            .totalsMark, .notifier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
+            .totalsMark, .peerList, .notifier, .request, .expiry, .userTurn, .acceptance,
+            .failedChecks,
             .nodeProfile, .joinToken, .payloadDefault:
             #expect(kind.owner == .cluster)
         }

@@ -12,9 +12,9 @@ import Vocabulary
         let folder = try TestFolder()
         defer { withExtendedLifetime(folder) {} }
         let file = SessionFile(dataFolder: folder.path(""))
-        #expect(try file.session(at: "store") == nil)
+        #expect(try file.former(at: "store") == nil)
         try FileStore.rewrite(folder.path("session"), with: Array(text.utf8))
-        #expect(throws: (any Error).self) { try file.session(at: "store") }
+        #expect(throws: (any Error).self) { try file.former(at: "store") }
     }
 
     @Test func `keeps the state of one Pod and updates the others`() async {

@@ -11,7 +11,7 @@ import Vocabulary
     let beat = Beat(3)
 
     private var live: SessionMachine {
-        var machine = SessionMachine(settings: SessionSettings())
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = machine.handle(.start, at: .boot)
         _ = machine.handle(.opened(ours, sentAt: .boot), at: .boot + .milliseconds(5))
         return machine
@@ -35,7 +35,7 @@ import Vocabulary
     }
 
     @Test func `is opened first, and trusted from before the request left`() {
-        var machine = SessionMachine(settings: SessionSettings())
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         #expect(machine.handle(.start, at: .boot + .seconds(1)) == [.open])
         func second(_ number: Int) -> MonotonicInstant { .boot + .seconds(number) }
         let actions = machine.handle(.opened(ours, sentAt: second(1)), at: second(4))
@@ -43,7 +43,7 @@ import Vocabulary
     }
 
     @Test func `of a former life is gone on with, and no other opened while nobody answers`() {
-        var machine = SessionMachine(settings: SessionSettings())
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         #expect(machine.handle(.resume(ours), at: .boot) == [.resume(ours)])
         let failed = machine.handle(.resumeFailed(ours, isLost: false), at: .boot + .seconds(1))
         #expect(!failed.contains(.open))
@@ -53,7 +53,7 @@ import Vocabulary
             at: .boot + .seconds(61)
         )
         #expect(resumed.first == .trust(ours, until: .boot + .seconds(66)))
-        var other = SessionMachine(settings: SessionSettings())
+        var other = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = other.handle(.resume(ours), at: .boot)
         #expect(
             other.handle(.resumeFailed(ours, isLost: true), at: .boot)
@@ -95,7 +95,7 @@ import Vocabulary
     }
 
     @Test func `is opened again a while after a refusal`() {
-        var machine = SessionMachine(settings: SessionSettings())
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = machine.handle(.start, at: .boot)
         #expect(
             machine.handle(.openRefused, at: .boot) == [.observe, .wake(at: .boot + .seconds(1))]
@@ -105,7 +105,7 @@ import Vocabulary
     }
 
     @Test func `of a former life is ended by the new one, if nobody else is there to do it`() {
-        var machine = SessionMachine(settings: SessionSettings())
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = machine.handle(.start, at: .boot)
         var expired: Int?
         for second in 0...20 where expired == nil {
@@ -170,7 +170,7 @@ import Vocabulary
 
     @Test func `counts no time in which the store answered reads and took no writes`() {
         var machine = live
-        var newcomer = SessionMachine(settings: SessionSettings())
+        var newcomer = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = newcomer.handle(.start, at: .boot)
         _ = newcomer.handle(.openFailed, at: .boot)
         for second in 1...60 {
@@ -205,8 +205,11 @@ import Vocabulary
         var machine = live
         let dead = view(beat, isLive: false, openRuns: 2)
         #expect(machine.handle(.observed([dead]), at: .boot + .seconds(1)) == [.takeOver(theirs)])
-        let later = machine.handle(.observed([dead]), at: .boot + .seconds(31))
-        #expect(later == [.takeOver(theirs, endedFor: .seconds(30))])
+        #expect(machine.takeoverAge(of: theirs, with: nil, at: .boot + .seconds(1)) == .zero)
+        #expect(machine.handle(.observed([dead]), at: .boot + .seconds(31)) == [.takeOver(theirs)])
+        #expect(
+            machine.takeoverAge(of: theirs, with: nil, at: .boot + .seconds(31)) == .seconds(30)
+        )
     }
 }
 

@@ -73,6 +73,11 @@ package struct RunningTimers: Sendable {
         }
     }
 
+    /// The sessions that have ended with runs still open.
+    package var endedSessions: Set<SessionID> {
+        Set(runs.map(\.attempt.session)).subtracting(liveSessions)
+    }
+
     /// The completions that close as lost the runs whose node is gone.
     package var lost: [TimerEnd] {
         runs.filter { !liveSessions.contains($1.session) }.map { key, attempt in

@@ -32,12 +32,16 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         case successor(of: RunID, at: Instant)
     }
 
+    /// Returns those of the given ended sessions whose runs may not be taken over yet.
+    package typealias ProtectedSessions = @Sendable (Set<SessionID>) async throws -> Set<SessionID>
+
     /// A call to the store, which runs as a child task of ``run()``.
     private typealias Work = @Sendable (isolated Dispatcher) async -> Void
 
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let definitions: @Sendable ([UID]) async throws -> [UID: JobDefinition]
+    private let protectedSessions: ProtectedSessions
     private let log: DaemonLog
     private let notify: @Sendable (Update) -> Void
     private var machine: DispatchMachine
@@ -58,6 +62,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         store: any LeaseStore,
         machine: DispatchMachine,
         log: DaemonLog,
+        protectedSessions: @escaping ProtectedSessions = { _ in [] },
         definitions: @escaping @Sendable ([UID]) async throws -> [UID: JobDefinition],
         notify: @escaping @Sendable (Update) -> Void
     ) {
@@ -66,6 +71,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         self.machine = machine
         self.log = log
         self.definitions = definitions
+        self.protectedSessions = protectedSessions
         self.notify = notify
     }
 
@@ -269,7 +275,11 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// Reads the job's running timers that were claimed by `time`, for the machine to check for
     /// orphans and kill orders.
     private func audit(_ job: UID, through time: Instant) async {
-        let running = await ifSuccessful { try await store.runningTimers(of: job, through: time) }
+        let running = await ifSuccessful {
+            var running = try await store.runningTimers(of: job, through: time)
+            running.liveSessions.formUnion(try await protectedSessions(running.endedSessions))
+            return running
+        }
         if let running { handle(.timers(.audited(job, running))) }
     }
 

@@ -6,6 +6,8 @@ internal import Vocabulary
 struct EndedSessions: Equatable, Sendable {
     private var firstSeen: [SessionID: MonotonicInstant] = [:]
 
+    func contains(_ session: SessionID) -> Bool { firstSeen[session] != nil }
+
     /// Returns the time since `session` was first queried, a lower bound on the time since it
     /// ended.
     mutating func age(of session: SessionID, at now: MonotonicInstant) -> Duration {

@@ -30,19 +30,29 @@ struct SessionFile {
         try FileStore.rewrite(path, with: JSON.bytes(value), mode: 0o600)
     }
 
-    /// Returns the session to resume in the store identified by `store`, if there is one.
+    /// Returns this folder's last session in the store identified by `store`, if its process is gone.
     ///
     /// - Throws: If the file exists but cannot be read.
-    func session(at store: String) throws -> SessionID? {
+    func former(at store: String) throws -> FormerSession? {
         guard let bytes = try FileStore.readIfPresent(path) else { return nil }
         let value = try JSON.parse(bytes)
         guard let session = value["session"]?.integer, let processID = value["pid"]?.integer,
             let startTime = value["start"]?.integer
         else { throw UnreadableValue() }
-        guard value["store"]?.string == store, value["boot"]?.string == BootIdentity.current
-        else { return nil }
+        guard value["store"]?.string == store else { return nil }
+        let isOfThisBoot = value["boot"]?.string == BootIdentity.current
         let holder = ProcessTable.entry(of: Int32(truncatingIfNeeded: processID))
         let isGone = holder.map { $0.isZombie || $0.startTime != UInt64(clamping: startTime) }
-        return isGone ?? true ? SessionID(session) : nil
+        guard !isOfThisBoot || isGone ?? true else { return nil }
+        return FormerSession(id: SessionID(session), isOfThisBoot: isOfThisBoot)
     }
+}
+
+/// The session of a node's previous process.
+struct FormerSession: Equatable {
+    let id: SessionID
+    let isOfThisBoot: Bool
+
+    /// The session, if this process may continue it.
+    var resumable: SessionID? { isOfThisBoot ? id : nil }
 }

@@ -22,6 +22,8 @@ package import Vocabulary
 /// machine's own monotonic clock, or at once if the store knows that its process is gone. No wall
 /// clock decides. Only time in which this node could read and write counts: a store that was
 /// unavailable or read-only, kept the others from renewing too.
+///
+/// While no node reaches the store, an ``OutageExtension`` lets the session's tasks go on.
 package struct SessionMachine: Equatable, Sendable {
     package enum Event: Equatable, Sendable {
         case start
@@ -42,6 +44,11 @@ package struct SessionMachine: Equatable, Sendable {
         /// Asks for an immediate renewal, because data that a renewal returns, such as kill orders,
         /// has changed.
         case renewNow
+        /// The result of ``Action/storePeers(_:of:)``.
+        case peersStored(of: SessionID, hasSucceeded: Bool)
+        /// Another node's ``Action/ask(_:_:)`` and ``Action/promise(_:by:to:)``.
+        case asked(OutageQuestion, by: NodeName)
+        case promised(OutageQuestion, by: SessionID)
         case deadlineReached
     }
 
@@ -55,9 +62,14 @@ package struct SessionMachine: Equatable, Sendable {
         case trust(SessionID?, until: MonotonicInstant?)
         /// End another node's session, unless its renewal counter has advanced beyond `observed`.
         case expire(SessionID, observed: Beat)
-        /// Take over a session's runs; `endedFor` is how long this node has known that it has
-        /// ended.
-        case takeOver(SessionID, endedFor: Duration = .zero)
+        /// Take over a session's runs, as far as ``takeoverAge(of:with:at:)`` allows.
+        case takeOver(SessionID)
+        /// Write the list to the ledger, and respond with `peersStored`.
+        case storePeers(PeerList, of: SessionID)
+        case ask(NodeName, OutageQuestion)
+        case promise(OutageQuestion, by: SessionID, to: NodeName)
+        /// The session's tasks may go on until ``tasksTrustedUntil``; nothing new may be claimed.
+        case extendTrust(SessionID)
         case wake(at: MonotonicInstant)
     }
 
@@ -84,12 +96,38 @@ package struct SessionMachine: Equatable, Sendable {
     private var observedAt: MonotonicInstant?
     /// The time at which the store last responded to a write from this node.
     private var wroteAt: MonotonicInstant?
-    private var ended = EndedSessions()
+    private var takeovers: TakeoverRule
+    /// `nil` without a session, and where ``SessionSettings/extendsInOutages`` is off.
+    private var outage: OutageExtension?
     private var renewalsInFlight = 0
+    /// When the oldest renewal since the last successful one was sent.
+    private var unrenewedSince: MonotonicInstant?
+    /// When this node was last asked while it had lost the store.
+    private var confirmedOutageAt: MonotonicInstant?
     private var wakeAt: MonotonicInstant?
 
-    package init(settings: SessionSettings) {
+    /// `former` is the last session of this node's data folder, whose process is gone.
+    package init(
+        settings: SessionSettings,
+        succeeding former: SessionID? = nil,
+        at now: MonotonicInstant
+    ) {
         self.settings = settings
+        takeovers = TakeoverRule(startedAt: now)
+        if let former { takeovers.ownSessions = [former] }
+    }
+
+    /// The time until which the session's tasks may go on, if an outage can extend it.
+    package var tasksTrustedUntil: MonotonicInstant? { outage?.until }
+
+    /// For how long the runs of the ended session `dead` have been free to take over; negative if
+    /// they are not yet. `list` is what the store has for that session.
+    package mutating func takeoverAge(
+        of dead: SessionID,
+        with list: PeerList?,
+        at now: MonotonicInstant
+    ) -> Duration {
+        takeovers.age(of: dead, with: list, at: now)
     }
 
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
@@ -118,14 +156,17 @@ package struct SessionMachine: Equatable, Sendable {
         case (.live(let ours), .renewed(let session, let sentAt)):
             renewalsInFlight = max(0, renewalsInFlight - 1)
             wroteAt = now
-            return ours == session ? [trust(session, sentAt: sentAt)] : []
+            guard ours == session else { return [] }
+            unrenewedSince = nil
+            outage?.recordRenewal(sentAt: sentAt)
+            return [trust(session, sentAt: sentAt)]
 
         case (.live(let ours), .renewFailed(let session, let isLost)):
             renewalsInFlight = max(0, renewalsInFlight - 1)
             return ours == session && isLost ? abandonSession() : []
 
         case (.live(let ours), .observed(let views)):
-            return checkSessions(views, ours: ours, at: now)
+            return checkSessions(views, ours: ours, at: now) + recordPeers(views, of: ours)
 
         case (.opening, .observed(let views)), (.waiting, .observed(let views)):
             return checkSessions(views, ours: nil, at: now)
@@ -136,6 +177,9 @@ package struct SessionMachine: Equatable, Sendable {
 
         case (_, .deadlineReached):
             return proceed(at: now)
+
+        case (_, .peersStored), (_, .asked), (_, .promised):
+            return handleOutage(event, at: now)
 
         case (.idle, .resumed), (.idle, .resumeFailed),
             (.resuming, _), (_, .openFailed),
@@ -178,6 +222,10 @@ package struct SessionMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         phase = .live(session)
+        takeovers.ownSessions.insert(session)
+        outage =
+            settings.extendsInOutages
+            ? OutageExtension(term: settings.term, renewedAt: sentAt) : nil
         wroteAt = now
         nextRenewal = now + settings.renewalInterval
         nextObservation = now
@@ -192,6 +240,7 @@ package struct SessionMachine: Equatable, Sendable {
     /// Abandons a dead session for good, and immediately opens a new one.
     private mutating func abandonSession() -> [Action] {
         phase = .opening
+        (outage, unrenewedSince) = (nil, nil)
         renewalsInFlight = 0
         observations = [:]
         observedAt = nil
@@ -218,6 +267,7 @@ package struct SessionMachine: Equatable, Sendable {
                 // Keep at most two renewals in flight to an unresponsive store.
                 if renewalsInFlight < 2 {
                     renewalsInFlight += 1
+                    unrenewedSince = unrenewedSince ?? now
                     actions.append(.renew(session))
                 }
             }
@@ -225,7 +275,9 @@ package struct SessionMachine: Equatable, Sendable {
                 nextObservation = now + settings.observationInterval
                 actions.append(.observe)
             }
-            if let next = [nextRenewal, nextObservation].compactMap(\.self).min() {
+            actions += askPeersIfDue(for: session, at: now)
+            let nextQuestion = outage?.nextQuestion(after: now)
+            if let next = [nextRenewal, nextObservation, nextQuestion].compactMap(\.self).min() {
                 actions += wake(at: next, now)
             }
             return actions
@@ -254,9 +306,7 @@ package struct SessionMachine: Equatable, Sendable {
         let isWritable = wroteAt.map { $0.duration(to: now) <= settings.term * 0.6 } ?? false
         for view in views where view.id != ours {
             guard view.isLive else {
-                if view.openRuns > 0, ours != nil {
-                    actions.append(.takeOver(view.id, endedFor: ended.age(of: view.id, at: now)))
-                }
+                if view.openRuns > 0, ours != nil { actions.append(.takeOver(view.id)) }
                 continue
             }
             let isWatched = isWritable && gap <= settings.observationInterval * 2 + view.term / 2
@@ -274,6 +324,59 @@ package struct SessionMachine: Equatable, Sendable {
     }
 }
 
+// MARK: Outages of the store
+
+extension SessionMachine {
+    private mutating func handleOutage(_ event: Event, at now: MonotonicInstant) -> [Action] {
+        guard case .live(let ours) = phase else { return [] }
+        switch event {
+        case .peersStored(of: ours, let hasSucceeded):
+            outage?.finishWriting(hasSucceeded: hasSucceeded)
+            return proceed(at: now)
+        case .asked(let question, let node):
+            return answer(question, of: node, as: ours, at: now)
+        case .promised(let question, let peer) where question.session == ours:
+            let before = outage?.until
+            outage?.recordPromise(by: peer, askedAt: question.askedAt, at: now)
+            return outage?.until == before ? [] : [.extendTrust(ours)]
+        default: return []
+        }
+    }
+
+    private mutating func recordPeers(_ views: [SessionView], of ours: SessionID) -> [Action] {
+        let others = views.filter { $0.isLive && $0.id != ours }.map { ($0.id, $0.node.name) }
+        return outage?.record(live: Dictionary(others) { $1 }).map { [.storePeers($0, of: ours)] }
+            ?? []
+    }
+
+    private mutating func askPeersIfDue(for ours: SessionID, at now: MonotonicInstant) -> [Action] {
+        guard let due = outage?.nextQuestion(after: now), due <= now else { return [] }
+        let before = outage?.until
+        let questions = (outage?.ask(at: now) ?? []).map {
+            Action.ask($0, OutageQuestion(of: ours, at: now))
+        }
+        return outage?.until == before ? questions : [.extendTrust(ours)]
+    }
+
+    /// Gives the promise if this node has lost the store too, and otherwise finds out whether it has.
+    private mutating func answer(
+        _ question: OutageQuestion,
+        of node: NodeName,
+        as ours: SessionID,
+        at now: MonotonicInstant
+    ) -> [Action] {
+        if let unrenewedSince, unrenewedSince.duration(to: now) >= settings.term / 25 {
+            confirmedOutageAt = now
+        }
+        // The nodes do not all get the store back at the same moment.
+        guard let confirmedOutageAt, confirmedOutageAt.duration(to: now) < settings.term else {
+            return unrenewedSince == nil ? handle(.renewNow, at: now) : []
+        }
+        return takeovers.promise(to: question.session, at: now)
+            ? [.promise(question, by: ours, to: node)] : []
+    }
+}
+
 /// The timing of session renewals and liveness checks.
 package struct SessionSettings: Equatable, Sendable {
     /// How long a session may go without a renewal (default 10 s); other nodes expire it after 1.2
@@ -283,6 +386,8 @@ package struct SessionSettings: Equatable, Sendable {
     package var observationInterval = Duration.seconds(1)
     /// How long to wait after a refusal to open; default 1 s.
     package var reopenInterval = Duration.seconds(1)
+    /// Whether tasks go on while all nodes have lost the store, which must be a server for that.
+    package var extendsInOutages = false
 
     /// A quarter of the term, so that the session stays trusted if one renewal is lost.
     package var renewalInterval: Duration { term / 4 }

@@ -1,5 +1,6 @@
 // Turns the actions of `SessionMachine` into calls to the store.
 
+internal import Gossip
 internal import LockLease
 internal import Platform
 internal import Runner
@@ -14,6 +15,9 @@ actor SessionManager: EventLoopActor {
     enum Update: Sendable {
         /// The session is certain to be alive until `until`; `nil` if there is none.
         case trusted(SessionID?, until: MonotonicInstant?)
+        /// The tasks of the session may go on until `until`; `nil` ends them all.
+        case tasksTrusted(SessionID?, until: MonotonicInstant?)
+        case signal(Signal, to: NodeName)
         case renewal(Renewal)
         /// The runs of a dead node that this node has closed.
         case tookOver([RunRecord])
@@ -29,6 +33,7 @@ actor SessionManager: EventLoopActor {
     private var machine: SessionMachine
     /// The live session, as far as this node knows.
     private(set) var current: SessionID?
+    private var gossipedNodes: Set<NodeName> = []
     /// The store calls that the machine has requested and `run` has yet to start.
     private let work = Mailbox<SessionMachine.Action>()
 
@@ -45,12 +50,17 @@ actor SessionManager: EventLoopActor {
         self.identity = identity
         self.log = log
         self.notify = notify
-        machine = SessionMachine(settings: settings)
+        machine = SessionMachine(settings: settings, at: SystemClock.monotonic)
     }
 
     /// Opens a session, or resumes `former`, and renews it until the surrounding task is cancelled.
-    func run(resuming former: SessionID? = nil) async {
-        handle(former.map { .resume($0) } ?? .start)
+    func run(after former: FormerSession?) async {
+        machine = SessionMachine(
+            settings: machine.settings,
+            succeeding: former?.id,
+            at: SystemClock.monotonic
+        )
+        handle(former?.resumable.map { .resume($0) } ?? .start)
         await withDiscardingTaskGroup { group in
             for await item in work {
                 group.addImmediateTask { await self.perform(item) }
@@ -61,6 +71,28 @@ actor SessionManager: EventLoopActor {
     /// Renews the session early, because data that a renewal returns has changed.
     func renewNow() {
         handle(.renewNow)
+    }
+
+    /// Reads the other sessions early if one of the `nodes` that have a session is new.
+    ///
+    /// Until this node has listed a new peer, that peer would take its runs over only after minutes.
+    func observeNow(ifNewAmong nodes: [NodeName]) {
+        let known = exchange(&gossipedNodes, with: Set(nodes))
+        if current != nil, !known.isSuperset(of: nodes) { work.post(.observe) }
+    }
+
+    /// Returns those of the ended `sessions` whose runs may not be taken over yet.
+    func protected(among sessions: Set<SessionID>) async throws(StoreError) -> Set<SessionID> {
+        var found: Set<SessionID> = []
+        for session in sessions where try await takeoverAge(of: session) < .zero {
+            found.insert(session)
+        }
+        return found
+    }
+
+    private func takeoverAge(of dead: SessionID) async throws(StoreError) -> Duration {
+        let list = try await store.peerList(of: dead)
+        return machine.takeoverAge(of: dead, with: list, at: SystemClock.monotonic)
     }
 
     /// Closes the session gracefully; no claim may be in flight.
@@ -74,13 +106,21 @@ actor SessionManager: EventLoopActor {
         }
     }
 
-    private func handle(_ event: SessionMachine.Event) {
+    func handle(_ event: SessionMachine.Event) {
         for action in machine.handle(event, at: SystemClock.monotonic) {
             switch action {
-            case .open, .resume, .renew, .observe, .expire, .takeOver: work.post(action)
+            case .open, .resume, .renew, .observe, .expire, .takeOver, .storePeers:
+                work.post(action)
             case .trust(let session, let until):
                 if exchange(&current, with: session) != session { logChange(to: session) }
+                notify(.tasksTrusted(session, until: machine.tasksTrustedUntil ?? until))
                 notify(.trusted(session, until: until))
+            case .extendTrust(let session):
+                log.warning("session.extended", ["why": "no node reaches the store"])
+                notify(.tasksTrusted(session, until: machine.tasksTrustedUntil))
+            case .ask(let node, let question): notify(.signal(.outageQuestion(question), to: node))
+            case .promise(let question, let ours, let node):
+                notify(.signal(.outagePromise(question, by: ours), to: node))
             case .wake(let time):
                 schedule(at: time) { $0.handle(.deadlineReached) }
             }
@@ -112,20 +152,23 @@ actor SessionManager: EventLoopActor {
             case .expire(let dead, let beat):
                 guard try await store.expire(dead, observed: beat) else { return }
                 log.warning("session.expired", ["id": "\(dead.rawValue)"])
-                try await takeOver(dead, endedFor: .zero)
-            case .takeOver(let dead, let age):
-                try await takeOver(dead, endedFor: age)
-            case .trust, .wake: break
+                try await takeOver(dead)
+            case .takeOver(let dead): try await takeOver(dead)
+            case .storePeers(let list, let session):
+                try await store.post([.put(PeerList.key(of: session), list.bytes)])
+                handle(.peersStored(of: session, hasSucceeded: true))
+            case .trust, .extendTrust, .ask, .promise, .wake: break
             }
         } catch {
             handleFailure(work, error)
         }
     }
 
-    /// Takes over the open runs of the session `dead`, which ended `age` ago.
+    /// Takes over the open runs of the session `dead`, once its tasks must have stopped.
     ///
     /// A run is left alone until the `outage_grace` of its job has passed, as its node may return.
-    private func takeOver(_ dead: SessionID, endedFor age: Duration) async throws(StoreError) {
+    private func takeOver(_ dead: SessionID) async throws(StoreError) {
+        let age = try await takeoverAge(of: dead)
         guard let session = current else { return }
         let open = try await store.openRuns(of: dead)
         let spared = Set(open.filter { $0.values.outageGrace > age }.map(\.id))
@@ -161,7 +204,10 @@ actor SessionManager: EventLoopActor {
         case .renew(let session):
             log.warning("session.renew-failed", ["error": "\(error)"])
             handle(.renewFailed(session, isLost: error == .sessionLost))
-        case .observe, .expire, .takeOver, .trust, .wake:
+        case .storePeers(_, let session):
+            log.warning("session.peers-unstored", ["error": "\(error)"])
+            handle(.peersStored(of: session, hasSucceeded: false))
+        case .observe, .expire, .takeOver, .trust, .extendTrust, .ask, .promise, .wake:
             log.debug("session.observe-failed", ["error": "\(error)"])
         }
     }

@@ -33,7 +33,8 @@ struct MemberRemover: Sendable {
     /// Unregisters a member that is still trusted, and returns the number of its lost runs.
     func forget(_ cause: Cause) async throws(Problem) -> Int {
         let record = try await requireGone().record
-        let lost = try await closeRuns()
+        let isConfirmed = if case .requested = cause { true } else { false }
+        let lost = try await closeRuns(isConfirmedGone: isConfirmed)
         try await master.withStore { store in
             try await store.report([], by: name, at: master.clock.now)
             switch cause {
@@ -52,7 +53,7 @@ struct MemberRemover: Sendable {
     func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
         let author = audit.source.name
         let role = try await requireGone().role
-        let lost = try await closeRuns()
+        let lost = try await closeRuns(isConfirmedGone: true)
         let ring = try await master.withKeys { keys async throws(KeyChangeError) in
             try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
         }
@@ -96,8 +97,10 @@ struct MemberRemover: Sendable {
 
     /// Expires the node's sessions, records its open runs as lost, and returns their number.
     ///
-    /// Another node would normally do this, but the cluster may have none left.
-    private func closeRuns() async throws(Problem) -> Int {
+    /// Another node would normally do this, but the cluster may have none left. Unless a person has
+    /// confirmed that the node is gone, runs that it may be continuing in an outage are left to
+    /// other nodes.
+    private func closeRuns(isConfirmedGone: Bool) async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
             // Wait until the node must consider its session expired, in case it is only cut off.
             if !session.isGone { try await pause(session.term * 1.2) }
@@ -109,7 +112,11 @@ struct MemberRemover: Sendable {
         guard !left.contains(where: \.isLive) else {
             throw Problems.hosts.memberStillActive(name, false)
         }
-        let busy = left.filter { $0.openRuns > 0 }.map(\.id)
+        var busy: [SessionID] = []
+        for session in left.filter({ $0.openRuns > 0 }).map(\.id) {
+            let list = try await master.withStore { try await $0.peerList(of: session) }
+            if isConfirmedGone || list == nil { busy.append(session) }
+        }
         guard !busy.isEmpty else { return 0 }
         return try await master.withStore { try await takeOver(busy, in: $0) }
     }

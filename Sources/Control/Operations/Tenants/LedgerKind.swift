@@ -113,6 +113,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case notifier = "local/courier"
     case failedChecks = "local/failed-checks/"
     case nodeProfile = "local/node/"
+    case peerList = "local/peers/"
     /// The outcome of a recent request, kept so that repeating it has no further effect.
     case request = "local/request/"
     /// Schedules the removal of other entries.
@@ -164,7 +165,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
             .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile,
-            .joinToken, .payloadDefault:
+            .joinToken, .payloadDefault, .peerList:
             .cluster
         }
     }

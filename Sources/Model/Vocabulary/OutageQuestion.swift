@@ -1,0 +1,13 @@
+// What a node asks its peers when it has lost the store.
+
+/// A node's request that its peers postpone the takeover of its session.
+package struct OutageQuestion: Equatable, Sendable {
+    package let session: SessionID
+    /// The asking node's own clock, which only comes back to it with the answer.
+    package let askedAt: MonotonicInstant
+
+    package init(of session: SessionID, at askedAt: MonotonicInstant) {
+        self.session = session
+        self.askedAt = askedAt
+    }
+}
