@@ -149,7 +149,7 @@ declare namespace API {
     /** The id of the incident that tracks this problem. */
     incident?: string;
     /** The kinds of all incidents grouped into this problem; the first is the kind of the one in the field `incident`. */
-    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
+    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
     /** The acknowledgement or silence that covers the problem. */
     silence?: Silence;
     /** Whether the problem is flapping. */
@@ -258,7 +258,7 @@ declare namespace API {
     items: Array<BackfillItem>;
     /** The `from` for the next request, if `limit` truncated the range. */
     next: string | null;
-    /** Warnings about an earlier run that may still be running. */
+    /** Warnings about earlier work that this may overlap or repeat. */
     warnings?: Array<Reason>;
     /** The job's pause, during which no backfill run starts. */
     paused: Pause | null;
@@ -821,7 +821,7 @@ declare namespace API {
     /** The tenant that it belongs to. */
     tenant: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The affected job, app, channel or member. */
     subject: string;
     /** When it began. */
@@ -1376,7 +1376,7 @@ declare namespace API {
     /** The incident's id. */
     incident: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The affected job or member. */
     subject: string;
     /** Whether the message reports that the incident has ended. */
@@ -1679,6 +1679,8 @@ declare namespace API {
     following: Array<string>;
     /** The jobs that would be skipped because they are paused. */
     paused: Array<string>;
+    /** The safeguards that the retry would not apply. */
+    warnings?: Array<Reason>;
   }
   interface Run {
     /** The run's id; it starts with a timestamp, so ids sort by age. */
@@ -2065,7 +2067,7 @@ declare namespace API {
     /** The number of skipped scheduled times. */
     count: number;
     /** The reason for the skip. */
-    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
+    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after' | 'cancelled';
   }
   interface Start {
     /** The id of the waiting start. */
@@ -2078,7 +2080,7 @@ declare namespace API {
     attempt: number;
     /** The new run's id; null unless a node claims the run within the request's `wait` time. */
     run: string | null;
-    /** Warnings about an earlier run that may still be running. */
+    /** Warnings about earlier work that this may overlap or repeat. */
     warnings?: Array<Reason>;
   }
   interface StartLoad {
@@ -2098,6 +2100,8 @@ declare namespace API {
   interface Steered {
     /** The affected jobs; empty if there was nothing to do. */
     jobs: Array<string>;
+    /** The safeguards that a retry has not applied. */
+    warnings?: Array<Reason>;
   }
   interface Template {
     /** The object's kind, as in its manifest. */
@@ -2449,7 +2453,7 @@ declare namespace API {
   }
   interface VerdictSkip {
     /** The reason for the skip. */
-    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
+    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after' | 'cancelled';
     /** The number of skipped scheduled times. */
     count: number;
     /** The start of the skipped range, exclusive. */

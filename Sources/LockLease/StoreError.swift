@@ -44,6 +44,14 @@ extension StoreError {
         }
     }
 
+    /// Whether the store has answered, but does not have what was written to it.
+    package var isOfOtherHistory: Bool {
+        switch self {
+        case .historyRegressed, .anotherStore: true
+        default: false
+        }
+    }
+
     /// Returns `error` itself if it is a store error, and otherwise reports it as `unavailable`.
     package init(converting error: any Error) { self = error as? Self ?? .unavailable("\(error)") }
 }

@@ -211,7 +211,7 @@ package struct ClaimItem: Equatable, Sendable {
     package var judgedAt: Instant?
     /// Set while missed times are caught up under `misfire: all(N)`.
     package var catchUp: CatchUpLimit?
-    /// How many scheduled times may wait under `overlap: queue`: the N of `misfire: all(N)`, or one.
+    /// How many times may wait under `overlap: queue`: the N of `misfire: all(N)`, or one.
     package var queueLimit = 1
 
     package init(
@@ -322,8 +322,8 @@ package struct Completion: Equatable, Sendable {
     package let retryDelay: Duration
     /// Whether further attempts are ruled out, regardless of the job's policy.
     package var isFinal = false
-    /// For a scheduled run, how late it may start again if its task never began.
-    package var lateStartLimit: LateStartLimit?
+    /// Whether `store_loss: skip` forbids another start, should the task never have begun.
+    package var isSkippedIfUnstarted = false
     /// Whether the run's Pod is gone or can never start, so that there is none to take over.
     package var hasNoPod = false
     /// The values that the task printed with `::set`, for downstream jobs.

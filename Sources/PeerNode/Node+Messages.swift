@@ -63,7 +63,8 @@ extension NodeContext: NotifierHost {
                 of: order.name,
                 order.grant.key,
                 values: messages.values,
-                table: messages.table
+                table: messages.table,
+                isSentOnce: order.spec.nodeLoss == .never
             )
             await runner.settle(messages.run, CallbackOutcome(succeeded: isSent, message: summary))
         }

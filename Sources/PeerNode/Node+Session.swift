@@ -46,7 +46,7 @@ extension NodeContext {
 
     /// Returns the session of this node's previous process, waiting until the store's identity is
     /// known.
-    private func formerSession() async -> FormerSession? {
+    private func formerSession() async -> FormerSessions? {
         let file = SessionFile(dataFolder: settings.member.dataFolder)
         guard file.exists else { return nil }
         while !Task.isCancelled {
@@ -73,7 +73,8 @@ extension NodeContext {
         await saveSessionTask.run { session in
             guard saved != session || !file.exists else { return }
             do {
-                try file.write(session, at: await store.identify().id)
+                let earlier = await sessions.ownSessions.filter { $0 != session }
+                try file.write(session, after: earlier, at: await store.identify().id)
                 saved = session
             } catch {
                 log.warning("session.unnoted", ["error": "\(error)"])

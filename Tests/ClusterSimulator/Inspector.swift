@@ -314,7 +314,7 @@ struct Inspector {
         let hasBegun = startedRuns.contains(run.id)
         let spec = edits[run.key.job]?.first { $0.revision == run.revision }?.job?.spec
         let wantsNoLateStart =
-            (spec?.storeLoss == .skip || spec?.misfire == .skip) && run.cause == .schedule
+            spec?.storeLoss == .skip && run.cause == .schedule
         // Nobody else can run a shard that belongs to one node.
         if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node) {
             report("I22", run.name.name, "\(run.key) never began, and was dropped", world)

@@ -90,7 +90,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case outageEndsAll = "outage-ends-all"
     /// No task is ended while its node cannot reach the store.
     case outageEndsNone = "outage-ends-none"
-    /// A runner that has stood still acts on its deadlines before it reads the exits that wait.
+    /// A runner that was stalled acts on its deadlines before it reads the exits that wait.
     case deadlineBeforeExit = "deadline-before-exit"
     /// A failure that is reported after a takeover leaves the run lost.
     case lateFailureIgnored = "late-failure-ignored"

@@ -31,7 +31,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Runs `work` after `delay`, and after the events that have waited while the process stood still.
+    /// Runs `work` after `delay`, and after the events that have waited during a stall.
     func afterWaitingExits(_ delay: Int64, _ tag: StaticString, _ work: @escaping () -> Void) {
         world.after(delay, on: self, tag) { [unowned self] in
             if world.mutant == .deadlineBeforeExit {

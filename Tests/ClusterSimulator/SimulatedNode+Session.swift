@@ -71,6 +71,7 @@ extension SimulatedNode {
                 handle(.renewed(session, sentAt: trustBase(sentAt)))
                 for order in renewal.kills { kill(order) }
             case .failed(let error):
+                if error.isOfOtherHistory { handle(.storeRejected) }
                 handle(.renewFailed(session, isLost: error == .sessionLost))
             default: break
             }
@@ -115,7 +116,7 @@ extension SimulatedNode {
     private func takeOver(_ dead: SessionID) {
         ask(isWriting: false) { [unowned world] in
             world.peerLists[dead]
-        } then: { [unowned self] list, _ in
+        } then: { [unowned self] (list: PeerList??, _) in
             guard let list, let session, case let age = takeoverAge(of: dead, with: list),
                 age >= .zero
             else { return }

@@ -184,7 +184,11 @@ final class SimulatedNode {
     private func forgetProcess() {
         var settings = SessionSettings.scaled(to: world.setup.term)
         settings.extendsInOutages = !world.setup.isOnOneHost && world.mutant != .outageNotExtended
-        sessions = SessionMachine(settings: settings, succeeding: disk.session, at: monotonic)
+        sessions = SessionMachine(
+            settings: settings,
+            succeeding: disk.session.map { [$0] } ?? [],
+            at: monotonic
+        )
         provenUntil = 0
         witness = HistoryWitness(seen: disk.seen)
         toldWrites = (0, 0)

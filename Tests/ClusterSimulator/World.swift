@@ -1,5 +1,6 @@
 // Virtual time, one source of chance, and everything that waits for its moment.
 
+internal import LockLease
 internal import Manifests
 internal import GossipSimulator
 internal import Vocabulary

@@ -269,7 +269,10 @@ enum Samples {
             from: NodeName("web-1")
         ),
         .signal(0, .triggers, from: NodeName("web-1")), .signalAck(9),
+        .signal(0, .outageQuestion(question), from: NodeName("web-1")),
+        .signal(0, .outagePromise(question, by: SessionID(8)), from: NodeName("web-2")),
     ]
+    static let question = OutageQuestion(of: SessionID(7), at: .init(sinceBoot: .seconds(90)))
     static let sheet = RosterSnapshot(sender: sender, statements: [statement, statement])
     static let chunk = SnapshotChunk(
         position: position,

@@ -151,6 +151,7 @@ extension FakeStore {
     package func cancel(
         _: TriggerID,
         of _: UID,
+        by _: String?,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? { throw nothing }
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {

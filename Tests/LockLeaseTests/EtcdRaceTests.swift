@@ -180,8 +180,8 @@ import Vocabulary
             let lost = try await fast.takeOver(session, by: taker, limit: 10)
             #expect(isExpired && lost.count == 1)
         }
-        #expect(outcomes == [.stale(.lost)])
-        #expect(try await fast.run(RunID("run"))?.state == .lost)
+        #expect(outcomes == [.recorded(retry: nil)])
+        #expect(try await fast.run(RunID("run"))?.ending.replacesLoss == true)
         #expect(try await fast.waitingTriggers(of: job.uid).isEmpty)
     }
 

@@ -5,54 +5,40 @@ import Vocabulary
 
 @Suite struct `The report of a run that was taken over` {
     @Test(arguments: BackEnd.allCases)
-    func `shows beside the loss, and only a success withdraws the repetition`(
-        _ backEnd: BackEnd
-    ) async throws {
+    func `is only shown once another attempt has begun`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let (silent, heir) = try await (bench.session("a"), bench.session("b"))
-        var jobs: [ObjectRecord] = []
-        for name in ["done", "failed", "repeated"] {
-            jobs.append(try await bench.put(name, policy: Bench.policy(nodeLoss: .retry(limit: 1))))
-        }
-        var grants: [Grant] = []
-        for job in jobs { grants.append(try await bench.run(silent, job)) }
+        let job = try await bench.put(policy: Bench.policy(nodeLoss: .retry(limit: 1)))
+        let grant = try await bench.run(silent, job)
         try await bench.expire(silent)
         let lost = try await bench.store.takeOver(silent, by: heir, limit: 10)
-        #expect(lost.map(\.ending.unconfirmedEnd) == [.nodeSilent, .nodeSilent, .nodeSilent])
-        let third = try #require(try await bench.due().first { $0.name == jobs[2].key })
-        let repetition = try await bench.claim(heir, bench.item(jobs[2], third)).grant()
+        #expect(lost.map(\.ending.unconfirmedEnd) == [.nodeSilent])
+        let waiting = try #require(try await bench.due().first)
+        let repetition = try await bench.claim(heir, bench.item(job, waiting)).grant()
 
-        for (grant, state) in zip(grants, [RunState.succeeded, .failed, .succeeded]) {
-            // Twice, as after an answer that was lost.
-            for _ in 1...2 {
-                #expect(try await bench.finish(silent, grant, as: state) == .stale(.lost))
-            }
-            let run = try #require(try await bench.other.run(grant.run))
-            #expect(
-                run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil
-            )
-            #expect(run.ending.lateState == state)
-            #expect(run.reason == "node a was lost; its node later reported: \(state.rawValue)")
-        }
-        #expect(try await bench.due().map(\.name.name) == ["failed"])
+        // Twice, as after an answer that was lost.
+        for _ in 1...2 { #expect(try await bench.finish(silent, grant) == .stale(.lost)) }
+        let run = try #require(try await bench.other.run(grant.run))
+        #expect(run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil)
+        #expect(run.ending.lateState == .succeeded)
+        #expect(run.reason == "node a was lost; its node later reported: succeeded")
         #expect(try await bench.finish(heir, repetition) == .recorded(retry: nil))
     }
 
-    @Test(arguments: BackEnd.allCases)
-    func `lets the chain go on in place of the repetition`(_ backEnd: BackEnd) async throws {
+    @Test(arguments: BackEnd.allCases, ["lost", "retry(1)"])
+    func `lets the chain go on with its results`(_ backEnd: BackEnd, nodeLoss: String) async throws
+    {
         let flow = try await FlowBench(
             backEnd,
-            ["a": ["node_loss": "retry(1)"], "b": ["after": "a"]]
+            ["a": ["node_loss": .string(nodeLoss)], "b": ["after": "a"]]
         )
         let grants = try await flow.tick("a")
         try await flow.bench.store.closeSession(flow.session)
-        #expect(try await flow.due() == ["a"])
-        try await flow.end(grants)
+        #expect(try await flow.due() == (nodeLoss == "lost" ? [] : ["a"]))
+        try await flow.end(grants, ["rows": "7"])
         #expect(try await flow.due() == ["b"])
-        #expect(try await Set(flow.runs("a").map(\.state)) == [.lost, .succeeded])
-        #expect(
-            try await Set(flow.runs("a").map(\.cause)) == [.schedule, .nodeLoss(of: grants[0].run)]
-        )
+        #expect(try await flow.runs("a").map(\.state) == [.succeeded])
+        #expect(try await flow.runs("a").map(\.values.results) == [["rows": "7"]])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -114,6 +100,7 @@ import Vocabulary
         try await flow.bench.store.closeSession(flow.session)
         try await flow.end(grants, as: .returned)
         #expect(try await flow.due() == ["b"])
+        #expect(try await flow.runs("a").map(\.state) == [.lost])
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -27,6 +27,26 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `queued lets as many times wait as the claim allows, in order`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let session = try await bench.session()
+        let job = try await bench.put(policy: Bench.policy(.queue))
+        let first = try await bench.run(session, job, at: 1)
+        bench.advance(to: 302)
+        for from in stride(from: Int64(1), to: 302, by: 43) {
+            var item = bench.item(job, from: from, runs: Array(from + 1...from + 43))
+            item.queueLimit = 300
+            #expect(try await bench.claim(session, item) == .won([]))
+        }
+        #expect(try await bench.skips(job) == [Self.skipped(302, .overlap)])
+        #expect(try await bench.store.waitingTriggers(of: job.uid).count == 300)
+        try await bench.finish(session, first)
+        #expect(try await bench.due().map(\.key.scheduledTime) == [Bench.at(2)])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `forbidden lets the missed runs of one claim follow each other`(
         _ backEnd: BackEnd
     ) async throws {

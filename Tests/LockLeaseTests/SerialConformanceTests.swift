@@ -201,7 +201,8 @@ import Vocabulary
         _ = try await drain(flow)
         #expect(try await flow.rerun("c").blocker == .overtaken(Bench.at(120)))
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
-        #expect(try await flow.rerun("c", .always).jobs == ["c"])
+        let forced = try await flow.rerun("c", .always)
+        #expect(forced.jobs == ["c"] && forced.caveats == [.overtaken(Bench.at(120))])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -393,6 +394,19 @@ import Vocabulary
         #expect(try await flow.rerun("pay").blocker == .upstreamNotMet)
         _ = try await flow.mark("a")
         #expect(try await flow.rerun("pay").jobs == ["pay"])
+    }
+
+    @Test(arguments: [true, false])
+    func `that cannot be checked any more is named by a retry`(isRecent: Bool) async throws {
+        var flow = try await FlowBench(.sqlite, pay)
+        for minute: Int64 in isRecent ? 1...1 : 1...103 {
+            flow.snapshot.lastDue = [Bench.at(60 * minute): [UID("uid-a"): Bench.at(60 * minute)]]
+            try await flow.end(flow.tick("a", minute: minute))
+            try await flow.end(flow.tick("pay", minute: minute) + flow.take(), as: .failed)
+        }
+        let retry = try await flow.rerun("pay")
+        #expect(retry.jobs == ["pay"])
+        #expect(retry.caveats == (isRecent ? [] : [.conditionUnknown("pay")]))
     }
 
     @Test(arguments: BackEnd.allCases)

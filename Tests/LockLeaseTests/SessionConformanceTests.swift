@@ -122,8 +122,9 @@ import Vocabulary
         #expect(rest.map(\.id) == [second.run])
         #expect(try await bench.due().map(\.cause) == [.nodeLoss(of: second.run)])
         #expect(try await bench.store.takeOver(dead, by: taker, limit: 10).isEmpty)
-        // The old owner's report comes too late now.
-        #expect(try await bench.finish(dead, second) == .stale(.lost))
+        // The old owner's report still counts, since the next attempt has not begun.
+        #expect(try await bench.finish(dead, second) == .recorded(retry: nil))
+        #expect(try await bench.due().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -78,14 +78,18 @@ import Vocabulary
         _ = try await bench.claim(session, bench.item(job, from: 0, runs: [60]))
         let waiting = try #require(try await bench.store.waitingTriggers(of: job.uid).first)
         #expect(waiting.cause == .queued)
-        _ = try await bench.store.cancel(waiting.id, of: job.uid, by: "ann")
+        _ = try await bench.store.cancel(waiting.id, of: job.uid, by: "Ann Li")
         let skips = try await bench.store.skips(
             of: job.uid,
             from: Bench.at(0),
             through: Bench.at(120),
             limit: 9
         )
-        #expect(skips.map(\.reason) == [.overlap] && skips.first?.through == Bench.at(60))
+        #expect(skips.map(\.reason) == [.cancelled] && skips.first?.through == Bench.at(60))
+        #expect(skips.map(\.author) == ["Ann Li"])
+        let start = EventPosition(epoch: try await bench.other.eventHead().epoch, commit: 0)
+        let events = try await bench.other.events(after: start, limit: 100)?.flatMap(\.events)
+        #expect(events?.last == skips.first.map { .skipped(job.uid, job.key, $0) })
     }
 
     @Test(arguments: BackEnd.allCases)

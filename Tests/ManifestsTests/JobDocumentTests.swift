@@ -70,8 +70,8 @@ func value(_ json: String) throws -> Value {
         #expect(try JobDocument.decodeSpec(JobDocument.encodeSpec(spec), zones: zones) == spec)
     }
 
-    @Test func `what becomes of leftovers is said only where it differs from the default`() throws {
-        for word in ["wait", "leave"] {
+    @Test func `what becomes of leftovers is kept if it is stated, even as the default`() throws {
+        for word in ["wait", "leave", "end"] {
             let text = #"{"shell":{"command":"a &","directory":"~","leftovers":"\#(word)"}}"#
             let spec = try JobDocument.decodeSpec(value(text), zones: zones)
             guard case .shell(let task) = spec.task else {
@@ -82,7 +82,7 @@ func value(_ json: String) throws -> Value {
             #expect(JSON.bytes(JobDocument.encodeSpec(spec)) == Array(text.utf8))
         }
         let plain = try JobDocument.decodeSpec(
-            value(#"{"shell": {"command": "a &", "leftovers": "end"}}"#),
+            value(#"{"shell": {"command": "a &"}}"#),
             zones: zones
         )
         #expect(JSON.bytes(JobDocument.encodeSpec(plain)) == Array(#"{"shell":"a &"}"#.utf8))
@@ -176,6 +176,7 @@ func value(_ json: String) throws -> Value {
         #""make""#, "{}", #"{"shell": "x", "http": {"url": "http://a"}}"#,
         #"{"retires": 3, "command": "x", "Schedule": "@daily", "zzzzz": 1, "shell": "x"}"#,
         #"{"shell": "x", "timeout": 90, "kill_grace": "9d", "start_deadline": "1 h"}"#,
+        #"{"shell": "x", "node_loss": "never", "retries": 1}"#,
         #"{"shell": "x", "schedule": "0 0 30 2 *"}"#,
         #"{"shell": "x", "schedule": "0 25 * * *"}"#, #"{"shell": "x", "schedule": "* * *"}"#,
         #"{"shell": "x", "schedule": "CRON_TZ=Nowhere 0 0 * * *"}"#,

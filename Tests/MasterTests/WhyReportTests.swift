@@ -149,6 +149,7 @@ import Vocabulary
         for reason in SkipReason.allCases {
             tell("skipped as \(reason.rawValue)") { facts in
                 facts.skip = skip(reason, count: reason == .history ? 0 : 3)
+                if reason == .cancelled { facts.skip?.author = "li" }
                 if reason == .limit { facts.job.spec.misfire = .all(limit: 3) }
                 if reason == .store { facts.job.spec.storeLoss = .skip }
                 if reason == .superseded { facts.job.spec.overlap = .replace }

@@ -93,6 +93,30 @@ import Vocabulary
         #expect(order.withLock(\.self) == [1, 2, 3])
     }
 
+    @Test(arguments: [1, 150])
+    func `reads what has waited during a stall before it fires a timer`(count: Int) async throws {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let pipes = (0..<count).map { _ in Pipe() }
+        let read = Mutex(0)
+        let readBeforeTimer = Mutex<Int?>(nil)
+        for descriptor in pipes.map(\.fileHandleForReading.fileDescriptor) {
+            loop.watch(descriptor) {
+                read.withLock { $0 += 1 }
+                loop.unwatch(descriptor)
+            }
+        }
+        // The loop's thread is busy while the pipes become readable and the timer falls due.
+        loop.call {
+            for pipe in pipes { pipe.fileHandleForWriting.write(Data([1])) }
+            loop.call(at: SystemClock.monotonic) {
+                readBeforeTimer.withLock { $0 = read.withLock(\.self) }
+            }
+        }
+        await eventually("the timer has fired") { readBeforeTimer.withLock(\.self) != nil }
+        #expect(readBeforeTimer.withLock(\.self) == pipes.count)
+    }
+
     @Test
     func `looks at its descriptors also while calls keep coming`() async throws {
         let loop = EventLoop(name: "test")

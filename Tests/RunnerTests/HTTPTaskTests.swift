@@ -65,7 +65,7 @@ import Vocabulary
         #expect(call.method == "POST")
         #expect(call.body == Array("payload".utf8))
         #expect(call.redirectLimit == 0 && call.decompressesBody)
-        #expect(call.timeout == .milliseconds(5_200))
+        #expect(call.timeout == nil && call.isSentOnce)
         #expect(
             call.headers.map { "\($0.name): \($0.value)" } == [
                 "X-Mine: 1", "User-Agent: rota/\(rotaVersion)",

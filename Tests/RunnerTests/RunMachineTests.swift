@@ -191,7 +191,10 @@ import Vocabulary
 
     @Test func `a lost session and a stopped node make a run lost`() {
         for (event, reason) in [
-            (RunMachine.Event.sessionLost(grace: nil), "its node lost its session in the store"),
+            (
+                RunMachine.Event.sessionLost(grace: nil),
+                "its node lost its session in the store; Rota stopped it before its end"
+            ),
             (.shutdown(grace: .zero), "its node was stopped"),
         ] {
             let lines = transcript([
@@ -281,6 +284,25 @@ import Vocabulary
             ]
         )
         #expect(stopped.contains("51002 TERM"))
+    }
+
+    @Test(arguments: [
+        (RunMachine.Event.deadlineReached, "timed-out"), (.kill(author: "a", grace: nil), "killed"),
+        (.sessionLost(grace: nil), "Rota stopped it before its end"),
+    ])
+    func `is no success if what it waits for had to be ended`(
+        stop: RunMachine.Event,
+        words: String
+    ) {
+        func end(leaving names: [String]) -> String {
+            let events: [(Int, RunMachine.Event)] = [
+                (0, .granted), (0, .started), (1, .ended(.exit(.code(0)))), (60_000, stop),
+                (60_000, .leftovers(names)), (60_001, .treeGone), (60_001, .outputClosed),
+            ]
+            return transcript(timeout: .seconds(60), leftovers: .wait, events).last ?? ""
+        }
+        #expect(end(leaving: ["pg_dump"]).contains(words))
+        #expect(end(leaving: []) == "60001 succeeded, exit 0")
     }
 
     @Test func `a pipe held outside the session delays the end for a short while only`() {

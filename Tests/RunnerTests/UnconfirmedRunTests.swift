@@ -48,6 +48,7 @@ import Workers
                     .lost,
                     nil,
                     RunEnding(reason.adding(note: Reasons.endings.handlerStopped()))
+                        .adding(note: Reasons.endings.stoppedByRota())
                 )
         )
     }

@@ -27,11 +27,14 @@ import Workers
         #expect(lease.expiry.state == .returned)
     }
 
-    @Test mutating func `is lost after 30 s of silence, and takes no end then`() throws {
+    @Test mutating func `is not renewed after 30 s of silence, but takes an end while it is open`()
+        throws
+    {
         hear(try report("a", "started"), 1)
         #expect(hear(try report("a", "running"), 30.9).response == ["go": true])
-        #expect(hear(try report("a", "succeeded"), 61).end == nil)
+        #expect(hear(try report("a", "running"), 61).response == WorkResponse.refusal)
         #expect(lease.expiry.state == .lost)
+        #expect(hear(try report("a", "succeeded"), 61).end?.state == .succeeded)
     }
 
     @Test mutating func `returns a run that a planned stop has cancelled`() throws {

@@ -173,12 +173,12 @@ export default {
     '启动时可按名称传入的值。Shell 任务通过环境变量获取，模板通过 {{parameters.NAME}} 获取。',
   'The values, by path, in a JSON response that mean the message should be retried.': '需要重试时，JSON 响应中各路径的值。',
   'The values, by path, in a JSON response that mean the message was accepted.': '消息被接收时，JSON 响应中各路径的值。',
-  'What happens to a run whose node died. It stays lost, or starts again elsewhere up to N times (retry(N)), and may then do its work twice. N is at most 100.':
-    '节点宕机后如何处理其运行：保持丢失状态，或在其他节点重新启动最多 N 次（retry(N)），后者可能重复执行。N 不超过 100。',
-  'Which missed scheduled times are run: the newest (latest), none (skip), or up to N, oldest first (all(N)). N is at most 10000.':
-    '如何处理未能按时启动的计划时间：只运行最近一次（latest）、全部跳过（skip），或从早到晚运行最多 N 次（all(N)）。N 不超过 10000。',
-  'What happens to processes that outlive the command. They are killed (end), waited for (wait), or left running (leave).':
-    '命令结束后如何处理遗留进程：结束（end）、等待（wait），或任其继续运行（leave）。',
+  'What happens to a run whose node died. It stays lost, or starts again elsewhere up to N times (retry(N)), and may then do its work twice. N is at most 100. With never, work that may have begun is not repeated for any reason, not even after a deploy of its worker.':
+    '节点宕机后如何处理其运行：保持丢失状态，或在其他节点重新启动最多 N 次（retry(N)），后者可能重复执行。N 不超过 100。设为 never 时，可能已经开始的工作不会因任何原因重复，即使其 worker 重新部署。',
+  'Which missed scheduled times are run: the newest (latest), none (skip), or up to N, oldest first (all(N)). N is at most 10000. With overlap: queue, all(N) also lets N times wait instead of one.':
+    '如何处理未能按时启动的计划时间：只运行最近一次（latest）、全部跳过（skip），或从早到晚运行最多 N 次（all(N)）。N 不超过 10000。与 overlap: queue 同用时，all(N) 还允许 N 个计划时间排队，而不是一个。',
+  'What happens to processes that outlive the command. They are killed (end), waited for (wait), or left running (leave). Without this field, killing any opens an incident.':
+    '命令结束后如何处理遗留进程：结束（end）、等待（wait），或任其继续运行（leave）。未设置此字段时，结束任何遗留进程都会产生告警事件。',
   'The outcome if nobody decides before the deadline.': '到期仍无人答复时的结果。',
   'What happens to a run that is due while another is running. It is skipped (forbid), waits (queue), runs too (allow), or kills the other (replace). allow(N) lets up to N run at once, 1000 at most.':
     '上次运行未结束时如何处理新的运行：跳过（forbid）、排队（queue）、同时运行（allow），或终止上次运行（replace）。allow(N) 允许最多 N 个同时运行，N 不超过 1000。',

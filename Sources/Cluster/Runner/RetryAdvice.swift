@@ -9,5 +9,5 @@ package enum RetryAdvice: Equatable, Sendable {
     case notBefore(Duration)
 
     /// Reads the delay of the worker and runner protocols, in which a negative one means never.
-    init(delay: Duration) { self = delay < .zero ? .never : .after(delay) }
+    package init(delay: Duration) { self = delay < .zero ? .never : .after(delay) }
 }

@@ -35,6 +35,8 @@ extension RunMachine {
 
         /// Whether the task runs in an application, which can only be asked to end it.
         package var isRemote = false
+        /// Whether the task sends a request or messages, whose effects a stop cannot take back.
+        package var isRequest = false
         /// Whether the task is a container, whose removal is awaited after it exits.
         package var isContainer = false
         /// Whether the task goes on when this node leaves, for another one to watch.
@@ -56,7 +58,7 @@ extension RunMachine {
             }
             switch spec.task {
             case .http(let task):
-                expectedStatus = task.expectedStatus
+                (expectedStatus, isRequest) = (task.expectedStatus, true)
                 skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task): leftovers = task.leftovers
             case .pod(let task):
@@ -81,7 +83,8 @@ extension RunMachine {
                 (timeout, approvalFallback) = (task.deadline, task.otherwise)
             case .worker, .executor:
                 (isRemote, killTimeout, poll) = (true, RunMachine.forever, .seconds(1))
-            case .sql, .message, .ping: break
+            case .message: isRequest = true
+            case .sql, .ping: break
             }
         }
     }

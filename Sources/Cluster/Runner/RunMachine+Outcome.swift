@@ -21,6 +21,8 @@ extension RunMachine {
                 ? Reasons.endings.handlerStopped() : nil,
             state == .lost && unconfirmed == nil && isCutShortByOutage
                 ? Reasons.endings.stoppedByRota() : nil,
+            state == .lost && unconfirmed == nil && rules.isRequest
+                ? Reasons.endings.requestUnanswered() : nil,
             leftoverNote,
             survivedKill ? Reasons.endings.survivedKill() : nil,
         ]
@@ -32,9 +34,9 @@ extension RunMachine {
     private var isCutShortByOutage: Bool {
         // A worker cancels its handler by itself when the node does not renew its lease.
         if case .cancelled = ending, stop == nil { return true }
-        guard stop == .sessionLost, !isKilledOrTimedOut else { return false }
+        guard stop == .sessionLost, !isKilledOrTimedOut, !rules.isRequest else { return false }
         // A process that exits with success after TERM may have obeyed it, or done all its work.
-        guard case .exit(.code(let code)) = ending else { return true }
+        guard case .exit(.code(let code)) = ending, leftoverNote == nil else { return true }
         return rules.verdict(forExitCode: code).0 != .succeeded
     }
 
@@ -43,8 +45,8 @@ extension RunMachine {
         let isLoss = state(for: stop) == .lost
         switch ending {
         case .reported(.returned, _): return isLoss
-        case .reported(.failed, _): return stop == .runnerEnded && !isKilledOrTimedOut
-        case .reported(let state, _): return state.isSuccessful && isLoss && !isKilledOrTimedOut
+        // A failure that the cancellation may have caused arrives as `cancelled`.
+        case .reported(let state, _): return state != .lost && isLoss && !isKilledOrTimedOut
         // A server's response, or a statement's success, cannot be the effect of a cancellation.
         case .exit(.httpStatus), .judged(.httpStatus?, _), .judged(_, failure: nil), .noRows:
             if case .timeout = stop { return !rules.isRemote }
@@ -134,7 +136,7 @@ extension RunMachine {
         case .killed(let author) where rules.approvalFallback != nil:
             Reasons.endings.waitEnded(author)
         case .killed(let author): Reasons.endings.killed(author)
-        case .sessionLost: Reasons.endings.storeUnreached()
+        case .sessionLost: Reasons.endings.sessionLost()
         case .shutdown: Reasons.endings.nodeStopped()
         case .runnerEnded: Reasons.endings.runnerEnded()
         }

@@ -43,6 +43,8 @@ package struct RunMachine: Equatable, Sendable {
     private var phase = Phase.idle
     /// The first reason to stop the run; set only if the main process was still running.
     private(set) var stop: Stop?
+    /// What has ended the wait for leftover processes; it counts if there still were any.
+    private var leftoverStop: Stop?
     /// Whether a kill or a timeout has occurred, even if another cause came first.
     private(set) var isKilledOrTimedOut = false
     /// How long the task was given between TERM and KILL.
@@ -217,9 +219,10 @@ package struct RunMachine: Equatable, Sendable {
         case .starting:
             pendingGrace = min(pendingGrace ?? grace, grace)
             return []
-        case .running, .closing(.lingering, _):
-            // While lingering, the outcome is already decided; only leftover processes end sooner.
+        case .running:
             return terminate(grace: grace, at: now)
+        case .closing(.lingering, _):
+            return endLeftovers(because: cause, grace: grace, at: now)
         case .closing(.terminating, let until):
             let sooner = now + grace
             givenGrace = min(givenGrace ?? grace, grace)
@@ -229,6 +232,16 @@ package struct RunMachine: Equatable, Sendable {
         case .closing(.killing, _), .closing(.flushing, _), .finished:
             return []
         }
+    }
+
+    /// Ends what the command left behind; that changes the outcome only if the job waits for it.
+    private mutating func endLeftovers(
+        because cause: Stop,
+        grace: Duration,
+        at now: MonotonicInstant
+    ) -> [Action] {
+        if rules.leftovers == .wait { leftoverStop = cause }
+        return [.nameLeftovers] + terminate(grace: grace, at: now)
     }
 
     private mutating func terminate(grace: Duration, at now: MonotonicInstant) -> [Action] {
@@ -280,7 +293,9 @@ package struct RunMachine: Equatable, Sendable {
         case .lingering where rules.leftovers == .leave:
             return [.leave] + finish()
         case .lingering where !isTreeGone:
-            return [.nameLeftovers] + terminate(grace: rules.leftoverGrace, at: now)
+            let timeout = timeoutAt.flatMap { $0 <= now ? rules.timeout : nil }
+            let cause = timeout.map(Stop.timeout) ?? .shutdown
+            return endLeftovers(because: cause, grace: rules.leftoverGrace, at: now)
         case .lingering, .flushing:
             let note = """
                 a process outside the run still holds the output open; further output is not logged
@@ -316,6 +331,7 @@ package struct RunMachine: Equatable, Sendable {
             ? Reasons.endings.leftoverEnded(some)
             : Reasons.endings.leftoversEnded(names.count, some)
         leftoverNote = note
+        stop = stop ?? leftoverStop
         return [.note("the task is over; \(note)")]
     }
 

@@ -328,9 +328,7 @@ package actor RunManager: EventLoopActor {
             entry.machine.podMachineName = pod.machineName
             entry.machine.mayPodHaveStarted = pod.mayHaveStarted
         }
-        if case .container = entry.order.spec.task, let container = entry.task as? ContainerRun {
-            entry.machine.hasTaskExited = container.hasExited
-        }
+        entry.machine.hasTaskExited = entry.task?.hasExited ?? false
         // No `await` may appear here: an event handled between two actions would reorder them.
         for action in entry.machine.handle(event, at: SystemClock.monotonic) {
             switch action {

@@ -86,7 +86,7 @@ package enum RunnerEvent: Equatable, Sendable {
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
 /// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
-/// Version 7 has the same messages. No release had 4 or 5 as its newest version.
+/// Version 7 adds `node_loss: never`. No release had 4 or 5 as its newest version.
 ///
 /// A node recognizes a runner of an earlier release by this number, so every release must raise it.
 package let runnerProtocolVersions = ProtocolVersions(1...7)

@@ -56,6 +56,19 @@ extension SchedulerMachine {
         return snapshot
     }
 
+    /// The limit of `spec` for late starts, if `item` claims a repetition that is past it at `now`.
+    package func exceededLimit(
+        for item: ClaimItem,
+        _ spec: JobSpec,
+        at now: Instant
+    ) -> LateStartLimit? {
+        guard case .trigger(let id, _) = item.subject, let trigger = triggers.entries[id]?.trigger,
+            case .nodeLoss = trigger.cause
+        else { return nil }
+        let limit = LateStartLimit(spec)
+        return trigger.key.scheduledTime.duration(to: now) >= limit.lateness ? limit : nil
+    }
+
     /// The time that `grant` was scheduled for, without jitter; `nil` if the host lacks the zone.
     ///
     /// A downstream job inherits the time of its chain's first job, and by default its time zone.

@@ -100,7 +100,8 @@ enum StoreCommands {
                 """
                 The store \(identity.id) is at \(HistoryCheckpoint(identity).progress).
                 Accepting it ends every session and \(open) runs in progress, drops waiting starts,
-                and skips all runs that were due until now. To confirm, add --yes
+                and skips all runs that were due until now. First stop any node that cannot reach
+                this store, since its tasks may go on for minutes. To confirm, add --yes
                 """
             )
             return 1

@@ -13,6 +13,7 @@ package final class RemedyReasons: Catalogue {
     package let letOneWait = PlainSentence("let-one-wait", "queue one run instead of skipping it")
     package let letItWait = PlainSentence("let-it-wait", "queue the new run instead")
     package let runConcurrently = PlainSentence("run-side-by-side", "let runs overlap")
+    package let letMoreWait = PlainSentence("let-more-wait", "let more runs wait")
     package let allowAnyNumber = PlainSentence(
         "allow-any-number",
         "allow any number of concurrent runs"

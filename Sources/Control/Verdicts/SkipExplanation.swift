@@ -86,10 +86,12 @@ struct SkipExplanation {
             reason = Reasons.skips.overlapOne(otherRun, policy.text)
             remedy = facts.setting("overlap=queue", Reasons.remedies.letOneWait())
         case .queue:
-            reason =
-                if case .all(let limit) = facts.job.spec.misfire, limit > 1 {
-                    Reasons.skips.overlapQueueAtLimit(otherRun, limit)
-                } else { Reasons.skips.overlapQueueFull(otherRun) }
+            guard case .all(let limit) = facts.job.spec.misfire, limit > 1 else {
+                reason = Reasons.skips.overlapQueueFull(otherRun)
+                remedy = facts.setting("misfire='all(100)'", Reasons.remedies.letMoreWait())
+                break
+            }
+            reason = Reasons.skips.overlapQueueAtLimit(otherRun, limit)
             remedy = facts.setting("overlap=allow", Reasons.remedies.runConcurrently())
         case .allow(let limit):
             reason = Reasons.skips.overlapLimit(limit, policy.text)

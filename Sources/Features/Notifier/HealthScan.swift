@@ -67,6 +67,7 @@ struct HealthScan {
         at now: Instant
     ) {
         for failure in snapshot.failures { alerts.handleEnd(failure) }
+        for end in snapshot.timerEnds { alerts.recordLeftovers(of: end) }
         for (id, subject) in snapshot.subjects { alerts.record(subject, of: id, at: now) }
         alerts.recordRefusals(in: snapshot, at: now)
         alerts.record(dropped: snapshot.dropped, at: now)
@@ -127,7 +128,7 @@ struct HealthScan {
             return alerts.raise(job.incident(.unreadable, reason, since: now, at: now), at: now)
         }
         alerts.recover(job.topic(.unreadable), at: now)
-        if !spec.mayEndLeftoversUnasked { alerts.close(job.topic(.leftovers), as: .ended, at: now) }
+        if !spec.endsLeftoversByDefault { alerts.close(job.topic(.leftovers), as: .ended, at: now) }
         if let failure = job.timers {
             let incident = job.incident(.timers, failure.reason, since: failure.since, at: now)
             alerts.raise(incident, because: failure.reason, causes: failure.causes, at: now)

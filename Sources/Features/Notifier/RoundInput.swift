@@ -93,6 +93,8 @@ package struct ScanSnapshot: Sendable {
     package var runs: [(run: RunRecord, job: JobSpec?)] = []
     /// Failed latest runs of the scanned jobs, read occasionally in case no event reported them.
     package var failures: [RunEnd] = []
+    /// Recent successful runs of timers, which have no events, for the processes that they left.
+    package var timerEnds: [RunEnd] = []
     /// The jobs examined in this scan.
     package var jobs: [JobSnapshot] = []
     /// Whether this scan completes a round over all jobs.

@@ -23,7 +23,8 @@ package struct RunMessages: Sendable {
         of job: ObjectKey,
         _ key: RunKey,
         values: [String: String],
-        table: [[String]]
+        table: [[String]],
+        isSentOnce: Bool
     ) async -> (isSent: Bool, words: String) {
         var ids: [String] = []
         while !Task.isCancelled {
@@ -39,7 +40,7 @@ package struct RunMessages: Sendable {
                     values: values,
                     table: table,
                     at: SystemClock.wall
-                )
+                ).map { modified($0) { $0.isSentOnce = isSentOnce } }
                 ids = messages.map(\.id)
                 try await log.post(messages, keep: mailing.channel.keep)
                 await host.wakeNotifier()

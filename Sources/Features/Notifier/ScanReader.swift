@@ -109,6 +109,7 @@ struct ScanReader: Sendable {
         }
         let members = try await host.workingMembers()
         snapshot.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
+        snapshot.timerEnds = try await timerEnds(of: snapshot.jobs, in: summary)
         for entry in snapshot.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
         var finder = ObligationFinder(
             host,
@@ -196,6 +197,28 @@ struct ScanReader: Sendable {
             runs += try await host.store.openTimerRuns(of: uid, limit: 100).reversed()
         }
         return runs
+    }
+
+    /// For each job that has not set `leftovers`, a timer's run of the last ten minutes: if
+    /// possible, one that has left processes behind.
+    private func timerEnds(
+        of jobs: [JobSnapshot],
+        in summary: TimerSummary
+    ) async throws(StoreError) -> [RunEnd] {
+        let since = TimerPosition(at: summary.clock - .seconds(600), keyHash: TimerHash(0))
+        var ends: [RunEnd] = []
+        for job in jobs where job.spec?.endsLeftoversByDefault == true {
+            guard summary.jobs[job.uid]?.counts[.done] != nil else { continue }
+            let query = TimerQuery.page(job.uid, .done, after: since, limit: 20)
+            let runs = try await host.store.timerPage(query, bytes: 1 << 20).timers.compactMap {
+                $0.run.map($0.record)
+            }
+            guard let run = runs.last(where: \.ending.hasEndedLeftovers) ?? runs.last else {
+                continue
+            }
+            ends.append(RunEnd(run, .finished(run.state), job: job.spec))
+        }
+        return ends
     }
 
     /// Returns the refused webhooks, pings and app declarations, except those of deleted jobs.

@@ -33,8 +33,8 @@ package struct WorkerLease: Sendable {
     private let fence: FencingToken
     /// The offset in bytes up to which output was accepted, so that resent output is skipped.
     private var received = 0
-    /// The response fields that tell the worker to stop; empty until the run is cancelled.
-    private var cancellation: [String: Value] = [:]
+    /// The response that tells the worker to stop; `nil` until the run is cancelled.
+    private var cancellation: Value?
     /// The latest expiry of any lease granted for this run.
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
@@ -85,7 +85,7 @@ package struct WorkerLease: Sendable {
 
     /// Makes every later response ask the worker to stop.
     package mutating func cancel(because reason: String, grace: Duration) {
-        cancellation = ["cancel": .string(reason), "grace_ms": .integer(grace.milliseconds)]
+        cancellation = WorkResponse.cancellation(because: reason, grace: grace)
     }
 
     /// Processes a report from `worker`; once the run ends, the caller must drop the lease.
@@ -101,39 +101,45 @@ package struct WorkerLease: Sendable {
         guard worker.app == app, item.fence == fence, now < deadline || end(of: item, worker) != nil
         else { return Outcome() }
         let becomesOwner =
-            isInherited ? item.state != .started : item.asksToStart && cancellation.isEmpty
+            isInherited ? item.state != .started : item.asksToStart && cancellation == nil
         if owner == nil, becomesOwner { owner = worker }
         guard owner?.name == worker.name else { return Outcome() }
         var outcome = Outcome(end: end(of: item, worker))
         outcome.output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
         if !outcome.output.isEmpty { received = item.offset + item.text.utf8.count }
-        hasSentCancellation = !cancellation.isEmpty
+        hasSentCancellation = cancellation != nil
         if outcome.end != nil {
             outcome.response = ["go": false, "taken": true]
         } else if !isRevoked {
             deadline = now + Self.reportTimeout
             grantedUntil = max(grantedUntil, now + length)
-            outcome.response = Value.object(cancellation).with(["go": true])
+            outcome.response = cancellation ?? ["go": true]
         }
         return outcome
     }
 
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
+        // A failure may be the effect of the cancellation. An inherited run is never given back.
+        let isCancelled =
+            item.state == .failed && hasSentCancellation || item.isCancelledByStop && isInherited
+        guard isCancelled else { return Self.end(of: item, from: worker) }
+        return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
+    }
+
+    /// How the run of `item` has ended, according to its worker; `nil` if it has not.
+    package static func end(of item: WorkReport.Item, from worker: WorkerID) -> End? {
         switch item.state {
         case .started, .running: return nil
         case .succeeded: return End(state: .succeeded, reason: nil)
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         // The handler is known to have stopped, through no fault of the job.
-        case .cancelled where item.isCancelledByStop && !isInherited:
+        case .cancelled where item.isCancelledByStop:
             return End(
                 state: .returned,
                 reason: Reasons.endings.workerStopped(worker.name),
                 retry: .zero
             )
         case .cancelled: return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
-        // The failure may have been caused by the cancellation.
-        case .failed where isInherited && hasSentCancellation:
-            return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
             let isFinal = item.retry ?? .zero < .zero

@@ -65,8 +65,8 @@ package struct WorkReport: Sendable {
         package let state: State
         package let why: String
         /// Where `text` begins in the run's output, in bytes.
-        let offset: Int
-        let text: String
+        package let offset: Int
+        package let text: String
         /// The delay before retrying a failure; negative means never.
         package let retry: Duration?
         /// Whether the run has failed because this build of the app cannot read its payload.
@@ -138,6 +138,11 @@ package struct WorkReport: Sendable {
 package struct WorkResponse: Sendable {
     /// The entry for a run that the worker does not own, or no longer owns.
     package static let refusal: Value = ["go": false]
+
+    /// The entry that tells the worker to stop the handler, and to go on reporting.
+    package static func cancellation(because reason: String, grace: Duration) -> Value {
+        ["go": true, "cancel": .string(reason), "grace_ms": .integer(grace.milliseconds)]
+    }
 
     /// The response entries, by run id.
     package var runs: [String: Value] = [:]

@@ -148,6 +148,8 @@ package struct ClaimContext: Equatable, Sendable {
     package var needsInputs = false
     /// Whether the job's task is an approval, whose wait continues when it moves to another node.
     package var isApproval = false
+    /// Set if the claim may restart a run that was given back, and is too late for that.
+    package var lateStartLimit: LateStartLimit?
 
     package init() {}
 }

@@ -69,7 +69,7 @@ extension StoreModel {
         return rechecked.meets(job.flow)
     }
 
-    /// Reports a precondition of `step` that ``recheckPrecondition(_:of:)`` lacks the data to check.
+    /// Reports a precondition of `step` that can no longer be checked, for lack of data.
     mutating func caveats(ofRetrying step: FlowStep, of job: JobCursor) -> [FlowOutcome.Caveat] {
         guard job.flow.within != nil, step.phase == .ended, step.isRebuilt || step.meets(job.flow)
         else { return [] }

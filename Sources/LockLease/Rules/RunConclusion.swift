@@ -1,6 +1,6 @@
 // Decides how the end of a run is recorded, and whether another attempt follows.
 
-package import Vocabulary
+internal import Vocabulary
 
 /// The store's decision about one report of a run's end.
 ///
@@ -23,21 +23,16 @@ struct RunConclusion: Equatable {
     ///   - report: What the run's node, or the node that took it over, knows.
     ///   - lineage: The attempts that have been used before this one.
     ///   - policy: The job's settings; `nil` if nothing may follow, as after a kill order.
-    ///   - lateness: How long ago the run should have begun.
-    init(of report: Completion, _ lineage: Lineage, under policy: ClaimPolicy?, lateness: Duration)
-    {
+    init(of report: Completion, _ lineage: Lineage, under policy: ClaimPolicy?) {
         end = report
         guard let policy, !report.isFinal else { return }
         let restart = Attempt(cause: .nodeLoss(of: report.run), lineage: lineage)
         let retry = lineage.retry(of: report.run, under: policy)
         let repetition = lineage.repetition(of: report.run, under: policy)
         switch report.kind {
-        case .neverBegan:
-            if let limit = report.lateStartLimit, lateness >= limit.lateness {
-                skip = limit.reason
-            } else {
-                next = restart
-            }
+        case .neverBegan where report.isSkippedIfUnstarted: skip = .store
+        // The claim of the next attempt applies the job's deadline for late starts.
+        case .neverBegan: next = restart
         case .interruptedByDeploy where policy.nodeLoss == .never:
             end.state = .failed
             end.ending = report.ending.adding(note: Reasons.endings.repetitionForbidden())
@@ -74,25 +69,6 @@ extension Completion {
         case .lost: ending.isStoppedInOutage ? .stoppedInOutage : .unknown
         case .open, .succeeded, .skipped, .killed: .final
         }
-    }
-}
-
-/// How late a scheduled run that was given back may still start.
-package struct LateStartLimit: Equatable, Sendable {
-    let lateness: Duration
-    /// Why a later start is skipped.
-    let reason: SkipReason
-
-    /// The limit of `store_loss: skip`, for a run that the store kept from starting.
-    package static let storeLoss = Self(lateness: .zero, reason: .store)
-}
-
-extension LateStartLimit {
-    /// The limit that the `misfire` policy of `spec` sets.
-    package init(_ spec: JobSpec) {
-        let window = max(spec.catchUpWindow, spec.startDeadline)
-        (lateness, reason) =
-            spec.misfire == .skip ? (spec.startDeadline, .misfire) : (window, .window)
     }
 }
 

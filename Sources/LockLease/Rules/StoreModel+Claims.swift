@@ -106,6 +106,7 @@ extension StoreModel {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
         guard trigger.notBefore <= now + tolerance else { return .early(clock: now) }
+        if skipIfTooLate(trigger, of: job) { return .won([]) }
         if let outcome = outcomeWithoutRun(of: trigger, job, by: session.node.name) {
             return outcome
         }
@@ -306,6 +307,7 @@ extension StoreModel {
     ) -> Trigger? {
         self.now = now
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
+        facts?.subject = job
         if trigger.cause.isShard { haltShards(of: job, trigger.key.scheduledTime) }
         withdraw(trigger)
         if trigger.cause.isOfSchedule {
@@ -315,6 +317,11 @@ extension StoreModel {
             )
             skip.author = author
             put(skip, of: job)
+        } else if let author, let previous = trigger.cause.previousRun,
+            require(.history(job, trigger.key.scheduledTime)), let run = runs[previous]?.record
+        {
+            let note = Reasons.endings.nextAttemptCancelled(author)
+            runs[previous]?.record.ending = run.ending.adding(note: note)
         }
         countWrite(triggers: true)
         return trigger

@@ -1,7 +1,7 @@
-// Handling of a node's report on a run that other nodes have already closed as lost.
+// Handling of a node's or a worker's report on a run that is already closed as lost.
 //
-// The report counts like a punctual one, unless another attempt or a downstream job has acted on
-// the loss. The run then stays lost, and the report is only shown with it.
+// The report counts as if it were on time, unless another attempt or a downstream job has acted
+// on the loss. The run then stays lost, and the report is only shown with it.
 //
 // A step is the stored state of one scheduled time of a job, and a trigger is a pending start.
 
@@ -10,14 +10,17 @@ internal import Vocabulary
 extension RunEnding {
     /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
-        // Amend only runs lost with their node, not in a restore. Old records lack `details`.
+        // Amend only runs lost with their node or worker, not in a restore. Old records lack
+        // `details`.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
-        guard let reason, takeovers.contains(reason.code) else { return nil }
-        guard details == nil || unconfirmedEnd == .nodeSilent,
-            report.ending.unconfirmedEnd != .nodeSilent
-        else {
-            return nil
-        }
+        guard let reason else { return nil }
+        let isNewsOfNode =
+            reason.codes.contains(where: takeovers.contains)
+            && (details == nil || unconfirmedEnd == .nodeSilent)
+            && report.ending.unconfirmedEnd != .nodeSilent
+        let isNewsOfHandler =
+            unconfirmedEnd == .handlerSilent && report.ending.unconfirmedEnd == nil
+        guard isNewsOfNode || isNewsOfHandler else { return nil }
         let confirmed = Self(reason, unconfirmedEnd: report.ending.unconfirmedEnd)
         // A run that an older runner reports as lost may still be running.
         if report.kind == .unknown { return report.ending.details == nil ? nil : confirmed }
@@ -41,7 +44,7 @@ extension Completion {
 extension StoreModel {
     /// Undoes the loss of the closed `run`, so that `report` can close it, and returns the run.
     ///
-    /// Returns `nil` if the loss stands. The report is then added to the run's reason, if it is news.
+    /// Returns `nil` if the loss stands. Anything new in the report is then added to its reason.
     mutating func reopen(_ run: StoredRun, for report: Completion) -> StoredRun? {
         guard run.record.state == .lost, let ending = run.record.ending.amended(by: report) else {
             return nil
@@ -59,16 +62,19 @@ extension StoreModel {
             guard waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry else { return nil }
             pending[waiting.id] = nil
         } else {
-            guard isLastAttempt(run), reopenStep(of: run.record) else { return nil }
+            // After a cancelled repetition only a success counts, since no attempt follows that.
+            guard run.retry == nil || report.state.isSuccessful, isLastAttempt(run),
+                reopenStep(of: run.record)
+            else { return nil }
         }
         jobs[key.job]?.cursor.open += 1
         return modified(run) { $0.retry = nil }
     }
 
-    /// Whether no other attempt has followed `run`, not even one that was cancelled.
+    /// Whether no other attempt has followed `run`.
     private mutating func isLastAttempt(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, require(.history(key.job, key.scheduledTime)) else { return false }
+        guard require(.history(key.job, key.scheduledTime)) else { return false }
         let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)
         return !others.contains {
             $0.job == key.job && $0.scheduledTime == key.scheduledTime && $0.shard == key.shard

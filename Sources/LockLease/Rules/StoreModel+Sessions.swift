@@ -223,15 +223,8 @@ extension StoreModel {
     func conclusion(of run: StoredRun, _ report: Completion) -> RunConclusion {
         let record = run.record
         let job = jobs[record.key.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
-        // A start that had to wait, as for a pool, was not late before it was claimed.
-        let due = job?.flow.defersStart == true ? record.claimedAt : record.key.scheduledTime
-        return RunConclusion(
-            of: report,
-            run.lineage,
-            // A run with a kill order was meant to stop, however it ended.
-            under: record.kill == nil ? job?.policy : nil,
-            lateness: max(.zero, due.duration(to: now))
-        )
+        // A run with a kill order was meant to stop, however it ended.
+        return RunConclusion(of: report, run.lineage, under: record.kill == nil ? job?.policy : nil)
     }
 
     /// Stores the outcome of `run` and emits its end event, without scheduling what follows.

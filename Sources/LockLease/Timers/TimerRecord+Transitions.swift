@@ -167,8 +167,7 @@ extension TimerRecord {
         guard var attempt = attempts.popLast() else { return }
         let policy = attempt.kill == nil ? policy : nil
         let lineage = Lineage(retries: retries, losses: losses)
-        // The claim of the next attempt applies the timer's deadline.
-        let conclusion = RunConclusion(of: report, lineage, under: policy, lateness: .zero)
+        let conclusion = RunConclusion(of: report, lineage, under: policy)
         let completion = conclusion.end
         attempt.state = completion.state
         attempt.exit = completion.exit
@@ -219,7 +218,7 @@ extension TimerRecord {
 
     /// Records the `report` of an attempt that other nodes have closed as lost.
     ///
-    /// It counts like a punctual one, unless another attempt or round has started since.
+    /// It counts as if it were on time, unless another attempt or round has started since.
     mutating func recordLate(_ report: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard let index = attempts.lastIndex(where: { $0.run == report.run }),
             attempts[index].state == .lost, let ending = attempts[index].ending.amended(by: report)

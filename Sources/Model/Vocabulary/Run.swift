@@ -61,6 +61,15 @@ extension Cause {
         }
     }
 
+    /// The attempt that this one repeats, if any.
+    package var previousRun: RunID? {
+        switch self {
+        case .retry(let run), .nodeLoss(let run): run
+        case .schedule, .catchUp, .queued, .replacement, .after, .manual, .backfill, .shard, .timer:
+            nil
+        }
+    }
+
     /// The author, run, node or timer that the cause refers to; empty if there is none.
     package var detail: String {
         switch self {

@@ -78,7 +78,7 @@ extension RunEnding {
     /// Other `returned` runs have not begun, or continue in their Pod.
     package var isInterruption: Bool { reason?.codes.first == Reasons.endings.workerStopped.code }
 
-    /// Whether Rota stopped the task for lack of contact with the store or its node, and saw it stop.
+    /// Whether Rota stopped the task, because the store or its node was away, and saw it stop.
     package var isStoppedInOutage: Bool { has(Reasons.endings.stoppedByRota.code) }
 
     /// Whether this is the report of a run that had already ended once, as lost.

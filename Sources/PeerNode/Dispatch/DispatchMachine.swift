@@ -341,14 +341,19 @@ package struct DispatchMachine: Sendable {
         guard let request = requests[id] else { return schedule(.claimRefused(id), at: now) }
         requests[id]?.definitions = found
         let missing = Set(request.items.map(\.job)).filter { found[$0] == nil }
-        // Catch-up runs are counted in the store, so they use a lane too. A lane takes all items of
-        // a job or none.
-        let catchingUp = Set(request.items.filter { $0.catchUp != nil }.map(\.job))
+        func exceededLimit(for item: ClaimItem) -> LateStartLimit? {
+            found[item.job].flatMap { scheduler.exceededLimit(for: item, $0.spec, at: now.wall) }
+        }
+        // Catch-up runs and late restarts need more of the store's data, so they use a lane too. A
+        // lane takes all items of a job or none.
+        let late = Set(
+            request.items.filter { $0.catchUp != nil || exceededLimit(for: $0) != nil }.map(\.job)
+        )
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
             if case .all(let limit) = job.spec.misfire { item.queueLimit = limit }
-            if job.hasFlow || catchingUp.contains(item.job) {
+            if job.hasFlow || late.contains(item.job) {
                 item.snapshot = scheduler.claimContext(
                     for: item,
                     job.spec,
@@ -356,6 +361,8 @@ package struct DispatchMachine: Sendable {
                     creationTimes: job.upstreamCreatedAt
                 )
                 item.snapshot?.tenant = job.name.tenant
+                let limit = exceededLimit(for: item)
+                item.snapshot?.lateStartLimit = limit
             }
             if job.spec.flow.shards == .executors {
                 item.snapshot?.nodes = job.executors.keys.sorted().map { NodeName($0) }

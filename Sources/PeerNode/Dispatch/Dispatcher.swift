@@ -189,9 +189,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
-                let completion = run.completion(chance: .random(in: 0..<1, using: &jitter))
-                let timer = run.timer.map { (job: run.report.key.job, key: $0) }
-                notify(.finish(.init(session: run.session, completion: completion, timer: timer)))
+                notify(.finish(.init(run, chance: .random(in: 0..<1, using: &jitter))))
             case .timers(let action): perform(action)
             case .readCursors(let uids): work.post { await $0.readCursors(uids) }
             case .readLastNodes(let uids):

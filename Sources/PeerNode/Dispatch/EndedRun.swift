@@ -13,7 +13,7 @@ package struct EndedRun: Sendable {
     var lane = CommitLane.plain
     /// The timer that started the run, if any.
     package var timer: TimerKey?
-    var lateStartLimit: LateStartLimit?
+    var isSkippedIfUnstarted = false
 
     /// Builds the completion; `chance` is a random number in `[0, 1)` for the retry jitter.
     package func completion(chance: Double) -> Completion {
@@ -29,7 +29,7 @@ package struct EndedRun: Sendable {
         completion.dropped = report.dropped
         completion.hasNoPod = report.hasNoPod
         completion.lane = lane
-        completion.lateStartLimit = lateStartLimit
+        completion.isSkippedIfUnstarted = isSkippedIfUnstarted
         completion.isFinal = report.retry == .never
         return completion
     }
@@ -70,5 +70,13 @@ extension RetryPolicy {
         let ceiling = min(backoffLimit, backoff * (1 << doublings))
         // Half of the delay is fixed, so that a failing task is never retried immediately.
         return ceiling / 2 + ceiling / 2 * chance
+    }
+}
+
+extension Completions.Item {
+    /// `chance` is a random number in `[0, 1)` for the retry jitter.
+    init(_ run: EndedRun, chance: Double) {
+        let timer = run.timer.map { (job: run.report.key.job, key: $0) }
+        self.init(session: run.session, completion: run.completion(chance: chance), timer: timer)
     }
 }

@@ -10,8 +10,6 @@ struct OpenRun {
     private let retries: RetryPolicy
     private let lane: CommitLane
     private let timer: TimerKey?
-    /// How late the run may start again if it is given back; `nil` unless the schedule started it.
-    private let lateStartLimit: LateStartLimit?
     private let isSkippedInOutage: Bool
 
     /// `spec` is `nil` if the job is not in this node's list.
@@ -20,7 +18,6 @@ struct OpenRun {
         self.lane = lane
         retries = spec?.retries ?? RetryPolicy()
         timer = grant.cause.timer
-        lateStartLimit = grant.cause == .schedule ? spec.map(LateStartLimit.init) : nil
         isSkippedInOutage = grant.cause == .schedule && spec?.storeLoss == .skip
     }
 
@@ -32,7 +29,7 @@ struct OpenRun {
             retries: retries,
             lane: lane,
             timer: timer,
-            lateStartLimit: isInOutage && isSkippedInOutage ? .storeLoss : lateStartLimit
+            isSkippedIfUnstarted: isInOutage && isSkippedInOutage
         )
     }
 }

@@ -11,6 +11,7 @@ extension RunOrder {
     ///
     /// Returns `nil` if that runner cannot execute the job.
     func adapted(toRunnerVersion version: Int64) -> RunOrder? {
+        if version < 7, spec.nodeLoss == .never { return nil }
         guard version < 4 else { return self }
         var order = self
         if version < 2 { order.spec.mailTo = [] }

@@ -1,9 +1,9 @@
 // Lets tasks go on while the store is away for every node, as in a failover.
 //
-// A node that cannot renew its session asks its peers. Each one that has lost the store too promises
-// not to take the node's runs over for 1.2 terms. Once all have promised, the node is as safe as
-// after a renewal. It lists those peers in the store beforehand, and a node that is not on that
-// list waits for longer than any extension lasts.
+// A node that cannot renew its session asks its peers. Each one that has lost the store too
+// promises not to take the node's runs over for 1.2 terms. Once all have promised, the node is as
+// safe as after a renewal. It lists those peers in the store beforehand, and a node that is not on
+// that list waits for longer than any extension lasts.
 
 internal import LockLease
 internal import Vocabulary

@@ -44,6 +44,8 @@ package struct SessionMachine: Equatable, Sendable {
         /// Asks for an immediate renewal, because data that a renewal returns, such as kill orders,
         /// has changed.
         case renewNow
+        /// The store has answered, but has lost writes; a person may accept it at any time.
+        case storeRejected
         /// The result of ``Action/storePeers(_:of:)``.
         case peersStored(of: SessionID, hasSucceeded: Bool)
         /// Another node's ``Action/ask(_:_:)`` and ``Action/promise(_:by:to:)``.
@@ -104,24 +106,29 @@ package struct SessionMachine: Equatable, Sendable {
     private var unrenewedSince: MonotonicInstant?
     /// When this node was last asked while it had lost the store.
     private var confirmedOutageAt: MonotonicInstant?
+    /// Whether the store has been rejected since the last renewal, which is no outage.
+    private var isStoreRejected = false
     private var wakeAt: MonotonicInstant?
 
-    /// `former` is the last session of this node's data folder, whose process is gone.
+    /// `former` has the last sessions of this node's data folder, whose processes are gone.
     package init(
         settings: SessionSettings,
-        succeeding former: SessionID? = nil,
+        succeeding former: [SessionID] = [],
         at now: MonotonicInstant
     ) {
         self.settings = settings
         takeovers = TakeoverRule(startedAt: now)
-        if let former { takeovers.ownSessions = [former] }
+        takeovers.ownSessions = Set(former)
     }
+
+    var ownSessions: [SessionID] { takeovers.ownSessions.sorted() }
 
     /// The time until which the session's tasks may go on, if an outage can extend it.
     package var tasksTrustedUntil: MonotonicInstant? { outage?.until }
 
-    /// For how long the runs of the ended session `dead` have been free to take over; negative if
-    /// they are not yet. `list` is what the store has for that session.
+    /// For how long the runs of the ended session `dead` have been free to take over.
+    ///
+    /// It is negative if they are not yet. `list` is what the store has for that session.
     package mutating func takeoverAge(
         of dead: SessionID,
         with list: PeerList?,
@@ -156,10 +163,7 @@ package struct SessionMachine: Equatable, Sendable {
         case (.live(let ours), .renewed(let session, let sentAt)):
             renewalsInFlight = max(0, renewalsInFlight - 1)
             wroteAt = now
-            guard ours == session else { return [] }
-            unrenewedSince = nil
-            outage?.recordRenewal(sentAt: sentAt)
-            return [trust(session, sentAt: sentAt)]
+            return ours == session ? recordRenewal(of: session, sentAt: sentAt) : []
 
         case (.live(let ours), .renewFailed(let session, let isLost)):
             renewalsInFlight = max(0, renewalsInFlight - 1)
@@ -175,12 +179,9 @@ package struct SessionMachine: Equatable, Sendable {
             nextRenewal = now
             return proceed(at: now)
 
-        case (_, .deadlineReached):
-            return proceed(at: now)
-
-        case (_, .peersStored), (_, .asked), (_, .promised):
+        case (_, .deadlineReached): return proceed(at: now)
+        case (_, .storeRejected), (_, .peersStored), (_, .asked), (_, .promised):
             return handleOutage(event, at: now)
-
         case (.idle, .resumed), (.idle, .resumeFailed),
             (.resuming, _), (_, .openFailed),
             (.opening, .resume), (.opening, .resumed), (.opening, .resumeFailed),
@@ -195,6 +196,13 @@ package struct SessionMachine: Equatable, Sendable {
             (.live, .start), (.live, .opened), (.live, .openRefused):
             return []
         }
+    }
+
+    private mutating func recordRenewal(of session: SessionID, sentAt: MonotonicInstant) -> [Action]
+    {
+        (unrenewedSince, isStoreRejected) = (nil, false)
+        outage?.recordRenewal(sentAt: sentAt)
+        return [trust(session, sentAt: sentAt)]
     }
 
     private mutating func resumeFailed(
@@ -240,7 +248,7 @@ package struct SessionMachine: Equatable, Sendable {
     /// Abandons a dead session for good, and immediately opens a new one.
     private mutating func abandonSession() -> [Action] {
         phase = .opening
-        (outage, unrenewedSince) = (nil, nil)
+        (outage, unrenewedSince, isStoreRejected) = (nil, nil, false)
         renewalsInFlight = 0
         observations = [:]
         observedAt = nil
@@ -276,8 +284,9 @@ package struct SessionMachine: Equatable, Sendable {
                 actions.append(.observe)
             }
             actions += askPeersIfDue(for: session, at: now)
-            let nextQuestion = outage?.nextQuestion(after: now)
-            if let next = [nextRenewal, nextObservation, nextQuestion].compactMap(\.self).min() {
+            if let next = [nextRenewal, nextObservation, nextQuestion(after: now)].compactMap(
+                \.self
+            ).min() {
                 actions += wake(at: next, now)
             }
             return actions
@@ -333,7 +342,10 @@ extension SessionMachine {
         case .peersStored(of: ours, let hasSucceeded):
             outage?.finishWriting(hasSucceeded: hasSucceeded)
             return proceed(at: now)
-        case .asked(let question, let node):
+        case .storeRejected:
+            isStoreRejected = true
+            return []
+        case .asked(let question, let node) where !isStoreRejected:
             return answer(question, of: node, as: ours, at: now)
         case .promised(let question, let peer) where question.session == ours:
             let before = outage?.until
@@ -349,8 +361,12 @@ extension SessionMachine {
             ?? []
     }
 
+    private func nextQuestion(after now: MonotonicInstant) -> MonotonicInstant? {
+        isStoreRejected ? nil : outage?.nextQuestion(after: now)
+    }
+
     private mutating func askPeersIfDue(for ours: SessionID, at now: MonotonicInstant) -> [Action] {
-        guard let due = outage?.nextQuestion(after: now), due <= now else { return [] }
+        guard let due = nextQuestion(after: now), due <= now else { return [] }
         let before = outage?.until
         let questions = (outage?.ask(at: now) ?? []).map {
             Action.ask($0, OutageQuestion(of: ours, at: now))
@@ -358,7 +374,7 @@ extension SessionMachine {
         return outage?.until == before ? questions : [.extendTrust(ours)]
     }
 
-    /// Gives the promise if this node has lost the store too, and otherwise finds out whether it has.
+    /// Gives the promise if this node has lost the store too, or else finds out whether it has.
     private mutating func answer(
         _ question: OutageQuestion,
         of node: NodeName,

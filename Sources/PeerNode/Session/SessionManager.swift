@@ -54,10 +54,10 @@ actor SessionManager: EventLoopActor {
     }
 
     /// Opens a session, or resumes `former`, and renews it until the surrounding task is cancelled.
-    func run(after former: FormerSession?) async {
+    func run(after former: FormerSessions?) async {
         machine = SessionMachine(
             settings: machine.settings,
-            succeeding: former?.id,
+            succeeding: former?.ids ?? [],
             at: SystemClock.monotonic
         )
         handle(former?.resumable.map { .resume($0) } ?? .start)
@@ -73,9 +73,12 @@ actor SessionManager: EventLoopActor {
         handle(.renewNow)
     }
 
+    /// The sessions that this node has held, oldest first.
+    var ownSessions: [SessionID] { machine.ownSessions }
+
     /// Reads the other sessions early if one of the `nodes` that have a session is new.
     ///
-    /// Until this node has listed a new peer, that peer would take its runs over only after minutes.
+    /// A peer that this node has not listed would take its runs over only after minutes.
     func observeNow(ifNewAmong nodes: [NodeName]) {
         let known = exchange(&gossipedNodes, with: Set(nodes))
         if current != nil, !known.isSuperset(of: nodes) { work.post(.observe) }
@@ -203,6 +206,7 @@ actor SessionManager: EventLoopActor {
             handle(.resumeFailed(session, isLost: Self.isOver(error)))
         case .renew(let session):
             log.warning("session.renew-failed", ["error": "\(error)"])
+            if error.isOfOtherHistory { handle(.storeRejected) }
             handle(.renewFailed(session, isLost: error == .sessionLost))
         case .storePeers(_, let session):
             log.warning("session.peers-unstored", ["error": "\(error)"])

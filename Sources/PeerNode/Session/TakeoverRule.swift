@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// Decides when this node may take over the runs of a session that has ended.
 struct TakeoverRule: Equatable, Sendable {
-    /// The sessions that this process holds or has held, and the last one of its data folder.
+    /// The sessions that this process holds or has held, and the last ones of its data folder.
     var ownSessions: Set<SessionID> = []
     /// When this process began; a former one may have made promises until then.
     private let startedAt: MonotonicInstant
@@ -14,7 +14,7 @@ struct TakeoverRule: Equatable, Sendable {
 
     init(startedAt: MonotonicInstant) { self.startedAt = startedAt }
 
-    /// Promises not to take over `session` for 1.2 of its terms; `false` if it is too late for that.
+    /// Promises not to take over `session` for 1.2 of its terms; `false` if it is too late.
     mutating func promise(to session: SessionID, at now: MonotonicInstant) -> Bool {
         guard !ended.contains(session) else { return false }
         promisedAt = promisedAt.filter { $1.duration(to: now) < FlowSpec.outageGraceLimit * 2 }

@@ -81,7 +81,27 @@ final class WorkRoutes: Sendable {
             }
             for await part in group { response.merge(part) }
         }
+        for item in others where response.runs[item.run.text] == WorkResponse.refusal {
+            // Without an entry for the run, the worker repeats its report.
+            response.runs[item.run.text] = await ifSuccessful {
+                try await answerLate(item, from: report.worker)
+            }
+        }
         return .json(response.value)
+    }
+
+    /// Returns the response to an `item` that the runners have refused, since its run may be lost.
+    private func answerLate(_ item: WorkReport.Item, from worker: WorkerID) async throws -> Value {
+        guard item.state != .started, let run = try await node.store.anyRun(item.run),
+            let spec = try await node.replica.jobSpec(of: run.key.job)
+        else { return WorkResponse.refusal }
+        switch LateWorkerReport(item, from: worker, of: run, spec) {
+        case .stillRunning:
+            return WorkResponse.cancellation(because: run.reason, grace: spec.killGrace)
+        case .ended(let end): await node.completions.add(.init(end, chance: .random(in: 0..<1)))
+        case .refused: break
+        }
+        return WorkResponse.refusal
     }
 
     /// Returns the node that owns a run, or `nil` if the run is not open.

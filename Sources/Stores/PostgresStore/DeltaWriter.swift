@@ -201,7 +201,8 @@ struct DeltaWriter {
     }()
 
     private static let replaceLoss = """
-        UPDATE closed_run SET state=v.state, exit_kind=v.exit_kind, exit=v.exit, retry=v.retry
+        UPDATE closed_run SET state=CASE WHEN closed_run.state='lost' THEN v.state END,
+        exit_kind=v.exit_kind, exit=v.exit, retry=v.retry
         FROM unnest($1::run_end[]) AS v WHERE closed_run.id=v.id
         """
 
@@ -232,7 +233,7 @@ struct DeltaWriter {
         let changed = delta.runs.put.filter { !$0.isNew }.map(\.value)
         let ended = changed.filter { !$0.record.state.isOpen }
         let closed = ended.filter { before.openRuns.contains($0.record.id) }
-        let reported = ended.filter { !before.openRuns.contains($0.record.id) }
+        let reported = ended.filter { before.runs[$0.record.id]?.record.state == .lost }
         let killed =
             changed.filter { $0.record.state.isOpen } + opened.filter { $0.record.kill != nil }
         let unwatched = changed.filter(\.record.isUnwatched).map(\.record.id)

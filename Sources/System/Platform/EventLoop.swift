@@ -113,11 +113,11 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     /// The time up to which every watched descriptor has been given its turn.
     ///
-    /// Judge deadlines by this time. After the thread was held up, the clock is ahead of events that
-    /// happened in time and still wait to be read.
+    /// Judge deadlines by this time. After the thread was held up, the clock is ahead of events
+    /// that happened in time and still wait to be read.
     package var polledAt: MonotonicInstant { state.withLock(\.polledAt) }
 
-    /// Calls `callback` on the loop's thread once ``polledAt`` has reached `due`; there is no cancel.
+    /// Calls `callback` on the loop's thread once ``polledAt`` reaches `due`; there is no cancel.
     package func call(at due: MonotonicInstant, _ callback: @escaping Callback) {
         let isNeeded = state.withLock { state in
             let index = state.timers.partitioningIndex { $0.due <= due }
@@ -180,8 +180,8 @@ package final class EventLoop: SerialExecutor, Sendable {
         defer { pthread_setspecific(Self.threadKey, nil) }
         var ready = unsafe [epoll_event](repeating: epoll_event(), count: Self.batchSize)
         var alarmDue: MonotonicInstant?
-        // When the present turn of all descriptors began, and how many of them it has handled.
-        var turn: (start: MonotonicInstant, count: Int)?
+        // When the present turn of all descriptors began, and how many have yet to get theirs.
+        var turn: (start: MonotonicInstant, left: Int)?
         while true {
             let (jobs, calls, isStopping) = takeQueued()
             for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
@@ -200,14 +200,15 @@ package final class EventLoop: SerialExecutor, Sendable {
                 Int32(ready.count),
                 isSleeping ? -1 : 0
             )
-            let (start, handled) = (turn?.start ?? now, (turn?.count ?? 0) + max(0, Int(count)))
             turn = state.withLock { state in
                 state.isAsleep = false
+                // The loop has two descriptors of its own.
+                let (start, waiting) = turn ?? (now, state.readers.count + 2)
                 // The kernel rotates among more ready descriptors than fit into one call.
-                let hasAll =
-                    (0..<Self.batchSize).contains(Int(count)) || handled >= state.readers.count + 2
+                let left = waiting - max(0, Int(count))
+                let hasAll = (0..<Self.batchSize).contains(Int(count)) || left <= 0
                 if hasAll { state.polledAt = start }
-                return hasAll ? nil : (start, handled)
+                return hasAll ? nil : (start, left)
             }
             for index in 0..<max(0, Int(count)) {
                 let descriptor = unsafe clinux_epoll_descriptor(&ready[index])

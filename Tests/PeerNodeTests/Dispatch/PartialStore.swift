@@ -87,6 +87,7 @@ extension PartialStore {
     func cancel(
         _: TriggerID,
         of _: UID,
+        by _: String?,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger? { throw nothing }
     func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {

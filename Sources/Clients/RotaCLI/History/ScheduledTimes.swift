@@ -139,7 +139,10 @@ extension HistoryEntryView {
         let node = deciding.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
         let failedShard =
             outcome?.known == .failed && deciding?.shards != nil ? deciding?.shard : nil
-        let lastLine = deciding?.lastLine?.withoutColours
+        // A log ends with the reason for a stop, which need not be shown twice.
+        let lastLine = (deciding?.lastLine?.withoutColours).flatMap {
+            reasonText?.hasPrefix($0) == true ? nil : $0
+        }
         let parts: [String?] = [
             author.map { version == 1 && kind == .edit ? "created by \($0)" : "by \($0)" },
             failedShard.map { "shard \($0)" }, reasonText,

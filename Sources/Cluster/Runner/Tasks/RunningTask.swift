@@ -9,6 +9,8 @@ internal import Vocabulary
 protocol RunningTask: Sendable {
     /// The process that leads the task's Unix session; `nil` for a task without one.
     var processID: Int32? { get }
+    /// Whether the task is known to have ended, while its last output or its status is being read.
+    var hasExited: Bool { get }
     /// Asks the task to stop; it reports its actual end later, as an event.
     ///
     /// Its processes are looked up in `snapshot`, which must be from this turn of the event loop.
@@ -28,6 +30,7 @@ protocol RunningTask: Sendable {
 }
 
 extension RunningTask {
+    var hasExited: Bool { false }
     // Only processes can be left behind.
     func leftovers(in snapshot: ProcessSnapshot) -> [String] { [] }
     func leave() {}

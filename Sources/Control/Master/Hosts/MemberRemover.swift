@@ -102,7 +102,7 @@ struct MemberRemover: Sendable {
     /// other nodes.
     private func closeRuns(isConfirmedGone: Bool) async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
-            // Wait until the node must consider its session expired, in case it is only cut off.
+            // Wait until the node must consider its session expired, and starts nothing more.
             if !session.isGone { try await pause(session.term * 1.2) }
             _ = try await master.withStore {
                 try await $0.expire(session.id, observed: session.beat)

@@ -115,9 +115,8 @@ package struct BackfillService: OperationService {
             let editedAt = (edits.map(\.until) + [job.uncertainThrough].compactMap(\.self)).max()
         else { return false }
         // The same day's time may have moved out of the requested period.
-        let period =
-            (plan.options.from - .seconds(86_400))
-            ...(min(plan.options.to, record.createdAt) + .seconds(86_400))
+        let (day, end) = (Duration.seconds(86_400), min(plan.options.to, record.createdAt))
+        let period = (plan.options.from - day)...(end + day)
         return try await backfilledRanges(of: record).contains {
             $0.requestedAt <= editedAt && $0.scheduledTimes.overlaps(period)
         }

@@ -104,7 +104,7 @@ extension LeaseStore {
         let last = try await runs(filter).max { $0.fence < $1.fence }
         if let last, !before.contains(where: { $0.id == last.id }) { return .running(last.id) }
         if let last, !last.cause.isShard {
-            // A run that its node handed back gets another attempt, unless that is cancelled or too late.
+            // A run that was given back gets another attempt, unless that is cancelled or too late.
             return .ended(last.state == .returned ? .killed : last.state, last)
         }
         guard let step = try await shardedStep(of: key), step.phase != .passed else { return nil }

@@ -129,7 +129,6 @@ package struct RunService: OperationService {
         let waiting = try await startsToCancel(of: name, expectation, caller)
         let deadline = SystemClock.monotonic + time
         var cancelled: [Trigger] = []
-        let author = fleet.lacking(.cancelledTimes).isEmpty ? caller.name : nil
         var left = waiting.count
         for trigger in waiting.prefix(limit) {
             cancelled += try await cancel([trigger], caller)
@@ -173,6 +172,7 @@ package struct RunService: OperationService {
     private func cancel(_ triggers: [Trigger], _ caller: Caller) async throws(Problem) -> [Trigger]
     {
         var cancelled: [Trigger] = []
+        let author = fleet.lacking(.cancelledTimes).isEmpty ? caller.name : nil
         for trigger in triggers {
             let diff = ["instant: \(trigger.key.scheduledTime)"]
             let entry = audit("job.cancel", trigger.name.name, by: caller, diff: diff)

@@ -172,10 +172,10 @@ extension AlertMachine {
     }
 
     /// Opens an incident if Rota has ended work of a successful run unasked, and else closes it.
-    private mutating func recordLeftovers(of end: RunEnd) {
+    package mutating func recordLeftovers(of end: RunEnd) {
         let (run, topic) = (end.run, end.run.topic(.leftovers))
         guard let job = end.job, self[topic].map({ $0.last <= end.time }) ?? true else { return }
-        guard run.ending.hasEndedLeftovers, job.mayEndLeftoversUnasked else {
+        guard run.ending.hasEndedLeftovers, job.endsLeftoversByDefault else {
             // Another shard of the same time may have left processes.
             let isSameTime = self[topic]?[.instant] == run.key.scheduledTime.description
             if !run.ending.hasEndedLeftovers, !isSameTime { recover(topic, at: end.time) }
@@ -357,7 +357,7 @@ extension RunRecord {
 
 extension JobSpec {
     /// Whether Rota would end processes that outlive the command only because that is the default.
-    package var mayEndLeftoversUnasked: Bool {
+    package var endsLeftoversByDefault: Bool {
         if case .shell(let task) = task { !task.statesLeftovers } else { false }
     }
 }

@@ -18,7 +18,7 @@ extension Incident {
         case timers
         /// Webhook deliveries or pings with valid credentials were refused.
         case refused
-        /// A run succeeded, but Rota ended processes of it, and the job does not say that it wants that.
+        /// A run succeeded, but Rota ended some of its processes without being asked to.
         case leftovers
         case noWorker = "no-worker"
         /// The jobs that an app's worker declared were refused.

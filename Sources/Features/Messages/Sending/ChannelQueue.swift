@@ -336,7 +336,7 @@ extension Message {
         case .later: state = isOnce ? .expired : .waiting
         case .unknown:
             // A duplicate alert is better than none, but other duplicates only cost money.
-            let isLast = isOnce || isPhone && !isOfIncident
+            let isLast = isOnce || isSentOnce || isPhone && !isOfIncident
             let isExhausted = tries > 3 && mayBeSent && (isPhone || !isOfIncident)
             state = isLast || isExhausted ? .unknown : .waiting
             if state == .waiting { mayBeSent = true }

@@ -84,6 +84,8 @@ package struct Message: Equatable, Sendable {
     package var isPrivate = false
     /// Whether this is a test message, which is attempted once and shows its request.
     package var isTest = false
+    /// Whether it is given up after an attempt that may have delivered it.
+    package var isSentOnce = false
     package var state = State.waiting
     package var due: Instant
     package var tries = 0
@@ -197,6 +199,7 @@ extension Message: Document {
         ),
         Field("private", \.isPrivate, .flag, help: "Whether the text is deleted after sending."),
         Field("test", \.isTest, .flag, help: "Whether this is a test message."),
+        Field("once", \.isSentOnce, .flag, help: "Whether its job has `node_loss: never`."),
     ]
 
     private static let progress: [Field<Self>] = [

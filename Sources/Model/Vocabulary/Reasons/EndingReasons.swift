@@ -36,7 +36,7 @@ package final class EndingReasons: Catalogue {
     )
     package let requestUnanswered = PlainSentence(
         "request-unanswered",
-        "the server may have received the request and done its work"
+        "the server may have done the work"
     )
     package let podRefused = Sentence<String>(
         "pod-refused",
@@ -97,13 +97,13 @@ package final class EndingReasons: Catalogue {
     package let reportedLate = Sentence<String>("reported-late", "its node later reported: {state}")
     package let reportedAfterLoss = PlainSentence(
         "reported-after-loss",
-        "its node reported this after the run had been declared lost"
-    )
-    package let storeUnreached = PlainSentence(
-        "store-unreached",
-        "its node did not reach the store in time"
+        "this was reported after the run had been declared lost"
     )
     package let stoppedByRota = PlainSentence("stopped-by-rota", "Rota stopped it before its end")
+    package let nextAttemptCancelled = Sentence<String>(
+        "next-attempt-cancelled",
+        "its next attempt was cancelled by {author}"
+    )
     package let repetitionForbidden = PlainSentence(
         "repetition-forbidden",
         "it is not repeated, because the job has node_loss: never"

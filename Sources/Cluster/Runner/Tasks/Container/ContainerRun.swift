@@ -51,7 +51,6 @@ final class ContainerRun: RunningTask {
     }
 
     var processID: Int32? { nil }
-    /// Whether the container has exited, and podman is being asked how.
     var hasExited: Bool { state.withLock { $0.machine.step == .readExit } }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {

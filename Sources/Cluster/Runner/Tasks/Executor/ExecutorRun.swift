@@ -36,6 +36,8 @@ final class ExecutorRun: ProcesslessTask {
         Task { emit(.ended(await run())) }
     }
 
+    var hasExited: Bool { state.withLock { $0.outcome != nil } }
+
     /// Records the outcome from a callback; only the first one counts.
     func settle(_ outcome: CallbackOutcome) { change { $0.outcome = $0.outcome ?? outcome } }
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {

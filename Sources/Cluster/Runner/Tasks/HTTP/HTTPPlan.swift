@@ -88,7 +88,8 @@ struct HTTPPlan {
         call.addresses = context.addresses
         call.proxy = context.proxy
         call.needsNewConnection = !fallbacks.isEmpty
-        call.isSentOnce = !isSafe || order.spec.nodeLoss == .never
+        // Even a GET is scheduled for its effect.
+        call.isSentOnce = true
         // A task that sets `Accept-Encoding` gets the body still encoded.
         call.decompressesBody = !headers.contains(named: "accept-encoding")
         if let secret = task.signingSecret {

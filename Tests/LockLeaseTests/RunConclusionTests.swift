@@ -1,0 +1,162 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+/// The same table holds for runs and timers, and for reports before and after a takeover.
+@Suite struct `What follows the end of a run` {
+    struct Row: CustomTestStringConvertible {
+        let report: RunState
+        var reason: Reason?
+        let spec: Value
+        var recorded: RunState?
+        let isRepeated: Bool
+
+        var testDescription: String { "\(report) (\(reason?.text ?? "")) under \(spec)" }
+    }
+
+    private static let stopped = Reasons.endings.sessionLost().adding(
+        note: Reasons.endings.stoppedByRota()
+    )
+    private static let deploy = Reasons.endings.workerStopped("w")
+    private static let unknown = Reasons.endings.runnerEnded()
+    private static let (retries, repeats): (Value, Value) = (
+        ["retries": 1], ["node_loss": "retry(1)"]
+    )
+    private static let never: Value = ["node_loss": "never"]
+
+    static let rows = [
+        Row(report: .returned, spec: [:], isRepeated: true),
+        Row(report: .returned, spec: never, isRepeated: true),
+        Row(report: .succeeded, spec: [:], isRepeated: false),
+        Row(report: .succeeded, spec: repeats, isRepeated: false),
+        Row(report: .failed, spec: repeats, isRepeated: false),
+        Row(report: .failed, spec: retries, isRepeated: true),
+        Row(report: .timedOut, spec: retries, isRepeated: true),
+        Row(report: .killed, spec: retries, isRepeated: false),
+        Row(report: .lost, reason: stopped, spec: [:], isRepeated: false),
+        Row(report: .lost, reason: stopped, spec: retries, isRepeated: true),
+        Row(report: .lost, reason: stopped, spec: repeats, isRepeated: true),
+        Row(report: .returned, reason: deploy, spec: [:], isRepeated: true),
+        Row(report: .returned, reason: deploy, spec: never, recorded: .failed, isRepeated: false),
+        Row(report: .lost, reason: unknown, spec: retries, isRepeated: false),
+        Row(report: .lost, reason: unknown, spec: repeats, isRepeated: true),
+    ]
+
+    private func completion(_ row: Row, of grant: Grant) -> Completion {
+        Completion(
+            run: grant.run,
+            fence: grant.fence,
+            state: row.report,
+            ending: RunEnding(row.reason)
+        )
+    }
+
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `is the same for every run`(_ backEnd: BackEnd, isLate: Bool) async throws {
+        let names = Self.rows.indices.map { "job-\($0)" }
+        let flow = try await FlowBench(
+            backEnd,
+            Dictionary(uniqueKeysWithValues: zip(names, Self.rows.map(\.spec)))
+        )
+        var ends: [Completion] = []
+        for (name, row) in zip(names, Self.rows) {
+            ends += try await flow.tick(name).map { completion(row, of: $0) }
+        }
+        if isLate { try await flow.bench.store.closeSession(flow.session) }
+        // Twice, as after an answer that was lost.
+        for _ in 1...2 { _ = try await flow.bench.store.finish(flow.session, completions: ends) }
+        let due = try await flow.due()
+        let failing = try await flow.bench.other.lastFailures(in: "default").map(\.name.name)
+        for (name, row) in zip(names, Self.rows) {
+            let state = row.recorded ?? row.report
+            #expect(try await flow.runs(name).map(\.state) == [state], "\(row.testDescription)")
+            #expect(due.count { $0 == name } == (row.isRepeated ? 1 : 0), "\(row.testDescription)")
+            #expect(
+                failing.contains(name) == RunState.failures.contains(state),
+                "\(row.testDescription)"
+            )
+        }
+        let events =
+            try await flow.bench.other.events(
+                after: EventPosition(epoch: flow.bench.other.eventHead().epoch, commit: 0),
+                limit: 100
+            ) ?? []
+        let totals = events.flatMap(\.events).reduce(into: RunTotals(nil)) { $0.add($1) }
+        #expect(totals.failures == Int64(failing.count))
+    }
+
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `is the same for every timer`(_ backEnd: BackEnd, isLate: Bool) async throws {
+        var timers = try await TimerBench(backEnd)
+        for (index, row) in Self.rows.enumerated() {
+            let key = "k\(index)"
+            try await timers.edit(row.spec)
+            try await timers.set(key)
+            let grant = try #require(
+                try await timers.take().first { $0.cause.timer == TimerKey(key) }
+            )
+            let attempt = try #require(try await timers.timer(key).run)
+            let loss = Completion(losing: attempt, because: Reasons.endings.nodeLost(attempt.node))
+            for end in (isLate ? [loss] : []) + [
+                completion(row, of: grant), completion(row, of: grant),
+            ] {
+                _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey(key))]))
+            }
+            let timer = try await timers.timer(key)
+            let wanted: TimerState =
+                row.isRepeated ? .waiting : row.report == .succeeded ? .done : .failed
+            #expect(timer.run?.state == row.recorded ?? row.report, "\(row.testDescription)")
+            #expect(timer.state == wanted, "\(row.testDescription)")
+            _ = try await timers.change(.cancel, key)
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `is a skip if a run was given back too late to start`(
+        _ backEnd: BackEnd,
+        isTooLate: Bool
+    ) async throws {
+        var flow = try await FlowBench(backEnd, ["a": ["misfire": "skip"], "begun": Self.repeats])
+        let spec = modified(JobSpec(task: .shell(ShellTask(command: "true")))) {
+            $0.misfire = .skip
+        }
+        flow.snapshot.lateStartLimit = LateStartLimit(spec)
+        try await flow.end(flow.tick("a"), as: .returned)
+        try await flow.end(flow.take(), as: .returned)
+        try await flow.end(flow.tick("begun"), as: .lost)
+        flow.bench.advance(to: isTooLate ? 120 : 119)
+        #expect(try await flow.take("begun").count == 1)
+        #expect(try await flow.take("a").count == (isTooLate ? 0 : 1))
+        #expect(try await flow.skips("a") == (isTooLate ? [.misfire] : []))
+        #expect(try await flow.due() == [])
+        try await flow.backfill("a", [60])
+        #expect(try await flow.bench.due().map(\.cause.isBackfill) == (isTooLate ? [true] : []))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is a skip at once under store_loss: skip`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["store_loss": "skip"]])
+        let row = Row(report: .returned, spec: [:], isRepeated: false)
+        let ends = try await flow.tick("a").map { grant in
+            modified(completion(row, of: grant)) { $0.isSkippedIfUnstarted = true }
+        }
+        _ = try await flow.bench.store.finish(flow.session, completions: ends)
+        #expect(try await flow.skips("a") == [.store])
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is a late success also after its repetition was cancelled`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": Self.repeats])
+        let grants = try await flow.tick("a")
+        try await flow.bench.store.closeSession(flow.session)
+        let waiting = try #require(try await flow.bench.due().first)
+        _ = try await flow.bench.store.cancel(waiting.id, of: waiting.key.job, by: "ann")
+        #expect(try await flow.runs("a").first?.reason.hasSuffix("cancelled by ann") == true)
+        try await flow.end(grants)
+        #expect(try await flow.runs("a").map(\.state) == [.succeeded])
+    }
+}
