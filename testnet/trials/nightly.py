@@ -11,8 +11,11 @@ def swift(*files: str) -> tuple[str, ...]:
 # The README's guarantees. `make test` adds a cluster on each store whose nodes and store are killed.
 GUARANTEES = {
     "One start": (
+        "test_dropped_calls.py",
         "test_hiccups.py::test_one_time_jobs_run_once_while_the_store_hangs",
         "test_outages.py::test_tasks_survive_a_failover_and_never_overlap",
+        "test_run_ends.py::test_work_that[ends_while_the_runner_stalls]",
+        "test_run_ends.py::test_work_that[is_stopped_without_the_store]",
         "test_timers.py::test_no_timer_is_lost_or_repeated_under_faults",
         *swift("Runner"),
     ),
@@ -55,6 +58,7 @@ SLOWEST = (
     "test_pod_faults.py",
     "test_pods_recorded.py",
     "test_python_worker.py",
+    *(f"test_run_ends.py::test_work_that[{fault}]" for fault in ("never_begins", "ends_while_the_worker_stalls", "is_killed_or_times_out")),
     "test_runner_kills.py",
     *(f"test_troubles.py::test_{name}" for name in ("cut_off_node", "hanging_store", "idle", "no_node_alive", "silent_runner")),
     *swift("Backup", "Cooldown", "EndlessWait", "LogHistory", "WindowCatchUp"),

@@ -86,7 +86,7 @@ def show_status(judge: Judge) -> None:
 
 ACTIONS: dict[str, Callable[[Judge], None]] = {
     "acceptHistory(beyond:)": restore_backup,
-    "cancel(_:of:posting:)": cancel_start,
+    "cancel(_:of:by:posting:)": cancel_start,
     "changes(after:limit:)": edit_in_store,
     "closeSession(_:)": stop_node,
     "eventHead()": reuse_tenant_name,

@@ -123,12 +123,11 @@ def test_a_late_success_is_not_repeated_and_keeps_its_log(tmp_path: Path) -> Non
         gate.touch()
         eventually(lambda: next(cluster.all("runs"))["finished"])
         os.kill(cluster.pid_of("n2"), signal.SIGCONT)
-        eventually(lambda: [run["state"] for run in cluster.all("runs", job="pay")] == ["succeeded", "lost"])
-        eventually(lambda: "later reported" in cluster.rota("status", codes=range(10)))
-        assert "rota run mark" in cluster.rota("why", "once")
-        cluster.rota("run", "retry", "once")
-        assert "later reported its success" in cluster.notes
-        eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
+        for job in "pay", "once":
+            eventually(lambda: [run["state"] for run in cluster.all("runs", job=job)] == ["succeeded"])
+            eventually(lambda: "working" in cluster.rota("run", "logs", job, codes=range(10)))
+        eventually(lambda: not [incident for incident in cluster.ask("GET", "incidents")["items"] if incident["kind"] == "lost"])
+        assert not cluster.ask("GET", "triggers")["items"]
 
 
 def test_a_repeated_request_gets_its_first_answer_and_undoes_nothing_newer() -> None:

@@ -15,9 +15,11 @@ def lines(path: Path) -> list[str]:
 
 def start_hourly_jobs(cluster: Cluster, names: list[str], task: str) -> None:
     """On a slow machine, the jobs may be stored after their time. It then tries again with a later one."""
+    cluster.rota("pool", "add", "shared", "limit=100")
+    spec = {"shell": task, "pool": "shared", "node_loss": "retry(1)"}
     for lead in 3, 12, 48:
         due = int(time.time()) + lead
-        cluster.add({name: {"schedule": f"{due % 60} {due // 60 % 60} * * * *", "shell": task} for name in names})
+        cluster.add({name: {"schedule": f"{due % 60} {due // 60 % 60} * * * *", **spec} for name in names})
         if time.time() < due:
             return
 
@@ -31,7 +33,7 @@ def survive_a_failover(cluster: Cluster, folder: Path, seconds: int) -> None:
         task = f"echo $ROTA_JOB >>{starts}; flock --shared {gate} true"
         start_hourly_jobs(cluster, names, task)
         cluster.add({"patient": {"shell": task, "node_loss": "retry(1)", "outage_grace": "10m"}})
-        cluster.add({"handler": {"worker": {"app": "app", "handler": "slow"}}})
+        cluster.add({"handler": {"worker": {"app": "app", "handler": "slow"}, "pool": "shared"}})
         settings = {"ROTA_TOKEN": cluster.worker_token("app"), "ROTA_URL": cluster.url_of("n1"), "PYTHONPATH": str(ROOT / "clients/python")}
         program = [sys.executable, "-B", str(Path(__file__).with_name("locking_worker.py")), str(cluster.folder)]
         stack.callback(stack.enter_context(subprocess.Popen(program, env=settings)).kill)
