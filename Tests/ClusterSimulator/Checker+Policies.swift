@@ -13,7 +13,11 @@ extension Checker {
         for skip in account.skips {
             let covered = targets.filter { skip.from < $0.instant && $0.instant <= skip.through }
             let owed = covered.count(where: \.isOwed)
-            if skip.count > 0, !(owed...covered.count).contains(skip.count) {
+            // Before the oldest era that a job remembers, its nodes may have used another schedule.
+            let isGuessed = account.edits.contains {
+                $0.hasForgottenEra && skip.through <= $0.storeClock
+            }
+            if skip.count > 0, !isGuessed, !(owed...covered.count).contains(skip.count) {
                 let text = "\(skip) counts \(skip.count), there are \(owed) to \(covered.count)"
                 report("I10", account.name, skip.through, text)
             }
@@ -58,6 +62,11 @@ extension Checker {
             return "the job holds when the store is away"
         }
         if reason == .misfire, specs.allSatisfy(\.isLimited) { return "all are to be caught up" }
+        // A node that was not well has won the time, and given it back.
+        if account.runs.contains(where: { $0.key.scheduledTime == target.instant && !$0.hasBegun })
+        {
+            return nil
+        }
         // Right after a change of the job its node may have had to look twice.
         let isQuiet = !account.edits.contains {
             abs(world.time(of: target.instant) - $0.committedAt) < 30_000

@@ -28,11 +28,10 @@ struct SimulateCluster {
         }
         guard words.isEmpty else { return fail("unknown word \(words[0])") }
         var troubles: [Trouble]?
-        if let list = options["troubles"],
-            !["drawn", "drawn,alerts", "drawn,repairs", "drawn,timers", "drawn,settings"].contains(
-                list
-            )
-        {
+        let list = options["troubles"]
+        // As in `drawn,timers`, one trouble may be added to those that the seed draws.
+        let added = Trouble.allCases.first { list == "drawn,\($0.rawValue)" }
+        if let list, list != "drawn", added == nil {
             troubles = []
             for word in list.split(separator: ",") where word != "none" {
                 guard let trouble = Trouble(rawValue: String(word)) else {
@@ -47,16 +46,11 @@ struct SimulateCluster {
             guard mutant != nil else { return fail("no such mutant: \(word)") }
         }
         let hours = options["hours"].flatMap { Int64($0) }
-        let list = options["troubles"]
         let make = { @Sendable [troubles, mutant] (seed: UInt64) in
-            switch list {
-            case "drawn,alerts": Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
-            case "drawn,repairs":
-                Scenario(seed: seed, adding: .repairs, mutant: mutant, hours: hours)
-            case "drawn,settings":
-                Scenario(seed: seed, adding: .settings, mutant: mutant, hours: hours)
-            case "drawn,timers": Scenario(seed: seed, adding: .timers, mutant: mutant, hours: hours)
-            default: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
+            switch added {
+            case .alerts: Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
+            case let added?: Scenario(seed: seed, adding: added, mutant: mutant, hours: hours)
+            case nil: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
             }
         }
         if let seed = options["seed"].flatMap({ UInt64($0) }) { return runOne(make(seed)) }

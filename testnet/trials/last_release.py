@@ -21,7 +21,8 @@ RELEASED_PROGRAMS = HOME / "programs"
 NAMES = "rota", "rota-node", "rota-master"
 # Where the release's tests look for what was built.
 BUILT = ".build/debug"
-LIBRARIES = "clients/python/rota_worker", "clients/java/src/main", "Sources/Clients/RotaWorker", "Sources/System/HTTPClient"
+SWIFT_LIBRARY = "Sources/Clients/RotaWorker", "Sources/System/HTTPClient", "Sources/System/C/CCurl"
+LIBRARIES = "clients/python/rota_worker", "clients/java/src/main", *SWIFT_LIBRARY
 LIBRARY_TESTS = "testnet/trials/e2e/test_worker_libraries.py", "clients/python/tests"
 
 
