@@ -103,7 +103,7 @@ sim-settings: ; swift build -c release --product simulate-cluster && .build/rele
 # The same with timers that are set, replaced and cancelled right at their time.
 sim-timers: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,timers --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # The same with long outages of the store for all nodes or for some, and with nodes that are new meanwhile.
-sim-outages: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,outages --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
+sim-outages: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,outages --hours 2 --seeds $${ROTA_SIM_SEEDS:-500} && .build/release/simulate-cluster --troubles settings,outages --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # A million schedules against the slow reference; ROTA_CRON_CASES and ROTA_CRON_SEED choose others.
 prove-cron: ; swift run -c release prove-cron
 # The same, and then other cron evaluators in Go, Java and Python.

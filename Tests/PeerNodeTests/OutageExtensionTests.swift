@@ -50,6 +50,14 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         #expect(outage.until == at(6))
     }
 
+    @Test mutating func `lists no new peer before the next renewal`() {
+        list([:])
+        #expect(outage.ask(at: at(3)).isEmpty)
+        #expect(outage.record(live: peers) == nil)
+        outage.recordRenewal(sentAt: at(4))
+        list(peers)
+    }
+
     @Test mutating func `ends five minutes after the last renewal`() {
         list([:])
         for second in 1...400 where outage.nextQuestion(after: at(second)) == at(second) {
@@ -104,6 +112,16 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         let (question, peer) = (OutageQuestion(of: first, at: at(1)), NodeName("n1"))
         let answer = machine.handle(.asked(question, by: peer), at: at(4))
         #expect(answer == (isRejected ? [] : [.promise(question, by: ours, to: peer)]))
+    }
+
+    @Test func `lets its own tasks stop before it takes their runs over`() {
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
+        for event in [.start, .opened(ours, sentAt: .boot)] as [SessionMachine.Event] {
+            _ = machine.handle(event, at: .boot)
+        }
+        _ = machine.handle(.renewFailed(ours, isLost: true), at: at(60))
+        let list = PeerList(term: term, sessions: [])
+        #expect(machine.takeoverAge(of: ours, with: list, at: at(61)) == .seconds(-11))
     }
 
     @Test(arguments: [false, true])

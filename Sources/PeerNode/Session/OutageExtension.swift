@@ -47,8 +47,11 @@ struct OutageExtension: Equatable, Sendable {
     // MARK: The list of peers
 
     /// Takes note of the other live sessions, and returns the list to store if it has changed.
+    ///
+    /// The list stays as it is during an extension, which a peer that is new has not promised.
     mutating func record(live: [SessionID: NodeName]) -> PeerList? {
         peers.merge(live) { $1 }
+        guard safeFrom == renewedAt else { return nil }
         let wanted = Set(live.keys)
         guard writing == nil, stored != wanted || isListInDoubt else {
             if writing == nil { peers = live }

@@ -167,7 +167,7 @@ package struct SessionMachine: Equatable, Sendable {
 
         case (.live(let ours), .renewFailed(let session, let isLost)):
             renewalsInFlight = max(0, renewalsInFlight - 1)
-            return ours == session && isLost ? abandonSession() : []
+            return ours == session && isLost ? abandon(session, at: now) : []
 
         case (.live(let ours), .observed(let views)):
             return checkSessions(views, ours: ours, at: now) + recordPeers(views, of: ours)
@@ -243,6 +243,12 @@ package struct SessionMachine: Equatable, Sendable {
     /// Extends trust from the time the request was sent, not from when the response arrived.
     private func trust(_ session: SessionID, sentAt: MonotonicInstant) -> Action {
         .trust(session, until: sentAt + settings.term * 0.6)
+    }
+
+    private mutating func abandon(_ session: SessionID, at now: MonotonicInstant) -> [Action] {
+        // After an extension its tasks are told to stop only now, so this node must wait for them.
+        _ = takeovers.promise(to: session, at: now)
+        return abandonSession()
     }
 
     /// Abandons a dead session for good, and immediately opens a new one.
