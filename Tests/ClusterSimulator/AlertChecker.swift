@@ -24,6 +24,8 @@ struct AlertChecker {
     private var spells: [Incident.Topic: [Spell]] = [:]
     /// The runs that another attempt has followed.
     private var retried: Set<RunID> = []
+    /// The runs that have ended twice, because a late report replaced their loss.
+    private var reportedLate: Set<RunID> = []
     /// Their runs were replaced, which may count as failing.
     private var replaced: Set<String> = []
     private var lastClaims: [ObjectKey: Int64] = [:]
@@ -39,10 +41,15 @@ struct AlertChecker {
             if case .retry(let former) = run.cause { retried.insert(former) }
             if case .nodeLoss(let former) = run.cause { retried.insert(former) }
         }
+        reportedLate = Set(ends.map(\.run).filter(\.ending.replacesLoss).map(\.id))
         for (run, consequence) in ends {
-            if consequence == .attempt { retried.insert(run.id) }
+            // A loss that was replaced later is judged by what followed it at that time.
+            let isReplacedLoss = reportedLate.contains(run.id) && !run.ending.replacesLoss
+            if consequence == .attempt, !isReplacedLoss { retried.insert(run.id) }
             if run.kill?.author == KillOrder.replaceAuthor { replaced.insert(run.name.name) }
-            guard !retried.contains(run.id), let time = run.finishedAt else { continue }
+            if run.ending.replacesLoss { withdrawLoss(of: run) }
+            let isRetried = isReplacedLoss ? consequence == .attempt : retried.contains(run.id)
+            guard !isRetried, let time = run.finishedAt else { continue }
             if RunState.failures.contains(run.state) {
                 fail(run, at: time)
             } else if case .finished(let state) = consequence, state.isSuccessful {
@@ -60,9 +67,19 @@ struct AlertChecker {
         spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]
     }
 
+    /// Ends the spell that consists of nothing but the loss of `run`, which had another outcome.
+    private mutating func withdrawLoss(of run: RunRecord) {
+        let topic = run.topic(.lost)
+        guard var spell = spells[topic]?.last, spell.until == nil, spell.run.id == run.id,
+            spell.from == run.finishedAt, run.state != .lost, !run.state.isSuccessful
+        else { return }
+        spell.until = run.finishedAt
+        spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]
+    }
+
     private mutating func succeed(_ run: RunRecord, at time: Instant) {
         for topic in [run.topic(.failed), run.topic(.lost)] {
-            guard var spell = spells[topic]?.last, spell.until == nil, run.fence > spell.run.fence,
+            guard var spell = spells[topic]?.last, spell.until == nil, run.fence >= spell.run.fence,
                 !run.cause.isShard || run.key.scheduledTime >= spell.run.key.scheduledTime
             else { continue }
             spell.until = time
@@ -195,7 +212,10 @@ struct AlertChecker {
             guard [.failed, .lost].contains(alert.kind), !replaced.contains(alert.subject) else {
                 continue
             }
-            if message.isFiringAlert, retried.contains(RunID(message.run)) {
+            let run = RunID(message.run)
+            if message.isFiringAlert, retried.contains(run),
+                alert.kind != .lost || !reportedLate.contains(run)
+            {
                 report("A5", alert.subject, at: time, "is told as \(alert.kind), and was retried")
             }
             let ends = (spells[topic] ?? []).compactMap(\.until)

@@ -76,8 +76,17 @@ extension Checker {
             return nil
         }
         // One node that is well decides in time, whatever ails the others.
-        let well = eligible(target.spec).first { evidence.isCalm($0, at - 1_000, at + 10_000) }
+        let well = eligible(target.spec).first {
+            evidence.isCalm($0, at - 1_000, at + 10_000) && !isFull($0, at)
+        }
         return well.map { "n\($0 + 1) was well" }
+    }
+
+    /// Whether tasks take all of the node's slots a second after `time`.
+    private func isFull(_ node: Int, _ time: Int64) -> Bool {
+        evidence.starts.count {
+            $0.node == node && $0.at <= time + 1_000 && $0.endedAt ?? .max > time + 1_000
+        } >= world.setup.slots
     }
 
     private func eligible(_ spec: JobSpec) -> [Int] {
@@ -106,8 +115,8 @@ extension Checker {
             guard decidedAt - at > bound, at + bound < world.now else { continue }
             let (from, to) = (at - 1_000, at + bound)
             guard evidence.isCalmForAll(from, to), !isBusy(account, at) else { continue }
-            guard let well = eligible(target.spec).first(where: { evidence.isCalm($0, from, to) })
-            else { continue }
+            let nodes = eligible(target.spec).filter { evidence.isCalm($0, from, to) }
+            guard let well = nodes.first(where: { !isFull($0, at) }) else { continue }
             let text = """
                 \(target.instant) was decided \(decidedAt - at) ms late, though \
                 n\(well + 1) was well
@@ -136,7 +145,7 @@ extension Checker {
         else { return }
         let late = end.advanced(by: .seconds(-5))
         let open = targets.first { $0.isOwed && $0.instant > cursor && $0.instant <= late }
-        if let open {
+        if let open, !eligible(job.spec).allSatisfy({ isFull($0, world.time(of: open.instant)) }) {
             let text = "\(open.instant) has no verdict at the end; the cursor stands at \(cursor)"
             report("I17", account.name, open.instant, text)
         }
