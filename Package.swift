@@ -227,7 +227,7 @@ let package = Package(
             in: .control,
             on: [
                 "API", "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "Membership",
-                "Operations", "Vocabulary",
+                "Messages", "Operations", "Vocabulary",
             ]
         ),
         module(
@@ -563,7 +563,7 @@ let package = Package(
                 "ListFixtures", "LockLease", "LogFixtures", "LogSink", "Manifests", "MemberAPI",
                 "Membership", "Messages", "Notifier", "Operations", "Platform", "ReferencePages",
                 "Runner", "RunnerFixtures", "Scheduler", "StoreFixtures", "StoreOpening",
-                "Vocabulary",
+                "Verdicts", "Vocabulary",
             ]
         ),
         tests(

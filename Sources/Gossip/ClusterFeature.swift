@@ -99,6 +99,10 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case forbiddenRepetition
     /// A scheduled time is recorded as cancelled, and by whom.
     case cancelledTimes
+    /// A job lists the future times that must not start again.
+    case reopenedTimes
+    /// The notifier learns what has become of a mail that a node has sent by itself.
+    case mailOutcomes
 
     package var since: Release {
         switch self {
@@ -112,7 +116,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
-        case .forbiddenRepetition, .cancelledTimes: Release(0, 5, 0)
+        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .mailOutcomes: Release(0, 5, 0)
         }
     }
 
@@ -121,7 +125,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// Such a member would continue with its stale jobs and tokens.
     package var breaksOldMembers: Bool {
         switch self {
-        case .storedSecrets, .extendedHooks, .cancelledTimes: true
+        case .storedSecrets, .extendedHooks, .cancelledTimes, .reopenedTimes: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
             .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains,
             .scheduledPauses,
@@ -129,7 +133,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition:
+            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition, .mailOutcomes:
             false
         }
     }

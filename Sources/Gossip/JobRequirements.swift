@@ -61,7 +61,7 @@ extension ClusterFeature {
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .cancelledTimes:
+            .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes, .mailOutcomes:
             false
         }
     }

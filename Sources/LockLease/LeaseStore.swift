@@ -243,8 +243,15 @@ package protocol LeaseStore: Sendable {
     func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook
     /// Returns all unclaimed triggers of `job`, due or not, oldest scheduled time first.
     func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger]
-    /// Returns the unclaimed triggers of `tenant` (`nil` for all), earliest start first.
-    func waitingTriggers(in tenant: String?, limit: Int) async throws(StoreError) -> [Trigger]
+    /// Returns the first unclaimed triggers that match `filter`, and whether there are more.
+    func waitingTriggers(
+        _ filter: TriggerFilter,
+        limit: Int
+    ) async throws(StoreError) -> TriggerPage
+    /// Says why claims would be refused now, by the rules of ``claim(_:id:items:)`` and of timers.
+    ///
+    /// It reads one consistent snapshot, and takes no lock.
+    func dryRunClaims(_ query: ClaimQuery) async throws(StoreError) -> ClaimDryRun
     /// Cancels and returns an unclaimed trigger of `job`, or returns `nil` if there is none.
     ///
     /// A waiting scheduled time is recorded as cancelled by `author`. Members before 0.5.0 cannot
@@ -349,11 +356,22 @@ extension LeaseStore {
     }
 
     package func openRuns(of session: SessionID) async throws(StoreError) -> [RunRecord] {
-        var filter = RunFilter()
-        filter.session = session
-        filter.states = [.open]
-        filter.limit = .max
-        return try await runs(filter)
+        try await openRuns { $0.session = session }
+    }
+
+    /// All open runs, except those of timers, that pass the filter of `narrow`; newest first.
+    package func openRuns(
+        _ narrow: (inout RunFilter) -> Void
+    ) async throws(StoreError) -> [RunRecord] {
+        var page = modified(RunFilter(), narrow)
+        (page.states, page.limit) = ([.open], 1_000)
+        var found: [RunRecord] = []
+        while true {
+            let runs = try await runs(page)
+            found += runs
+            guard runs.count == page.limit, let last = runs.last else { return found }
+            page.before = last.id
+        }
     }
 
     /// Closes up to `limit` open runs of `dead` as lost, even those still within `outage_grace`.

@@ -136,6 +136,8 @@ package struct ObjectEdit: Equatable, Sendable {
     package let change: Change
     /// For a restore, the object's state in the original cluster; `nil` for any other edit.
     var origin: ObjectOrigin?
+    /// For a job whose cursor is ahead of the clock, how the edit moves it back.
+    package var reopening: Reopening?
 
     package init(key: ObjectKey, expecting: EditExpectation, uid: UID, change: Change) {
         self.key = key
@@ -200,7 +202,7 @@ package struct ClaimItem: Equatable, Sendable {
     package let job: UID
     /// The job's revision as the claimant knows it.
     package let revision: Revision
-    package let subject: Subject
+    package internal(set) var subject: Subject
     /// The calendars used to compute the scheduled times; empty for a trigger.
     package let calendars: [CalendarVersion]
     /// For a job with a ``JobFlow``, what only the node knows, such as which nodes are eligible.

@@ -14,6 +14,9 @@ package struct TriggerOutlook: Equatable, Sendable {
     /// The number of pending starts of each job, due or not; shards are not counted.
     package var waiting: [UID: Int]
 
+    /// The jobs that have any pending start; shards are always due.
+    package var waitingJobs: Set<UID> { Set(waiting.keys).union(due.map(\.key.job)) }
+
     package init(due: [Trigger], next: Instant?, clock: Instant, waiting: [UID: Int] = [:]) {
         self.waiting = waiting
         self.due = due

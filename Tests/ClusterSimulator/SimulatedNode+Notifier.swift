@@ -8,6 +8,7 @@ internal import LockLease
 internal import Manifests
 internal import Messages
 internal import Operations
+internal import PeerNode
 internal import Vocabulary
 import API
 
@@ -92,13 +93,16 @@ extension World {
     var gossipMembers: [Member] {
         nodes.map { node in
             let state: MemberState = node.isUp && !node.isFrozen ? .alive : .failed
-            return Member(
+            var member = Member(
                 name: node.name,
                 role: .node,
                 address: PeerAddress(""),
                 tags: node.tags,
                 version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
             )
+            let status = node.dispatch.status
+            member.load = MemberLoad(running: UInt32(status.openRuns), slots: UInt32(status.slots))
+            return member
         }
     }
 
@@ -165,16 +169,8 @@ extension World {
             if setup.listsOverdueWork { snapshot.obligations = obligations }
             snapshot.jobs = timerSnapshots
         }
-        for key in look.watched.union(starts.keys).sorted() where job(key)?.job.spec.timers == nil {
-            guard let (uid, job) = job(key) else { continue }
-            let own = starts[key]?.filter { $0.key.job == uid } ?? []
-            var seen = JobSnapshot(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)
-            if seen.due != nil || incidents.contains(where: { $0.topic == .init(.noNode, of: key) })
-            {
-                seen.checkPlacement(among: gossipMembers)
-            }
-            snapshot.jobs.append(seen)
-        }
+        let watched = look.watched.union(starts.keys).sorted()
+        snapshot.jobs += snapshots(of: watched.filter { job($0)?.job.spec.timers == nil })
         input.snapshot = snapshot
         return input
     }

@@ -14,8 +14,6 @@ extension World {
     var obligations: [Obligation] {
         let cutoff = storeClock - Timings().obligationDelay
         let open = store.model.openRuns
-        let starts = store.model.triggerOutlook(perJob: 1, at: storeClock).due
-            .filter { $0.notBefore <= cutoff }.compactMap { dueStart($0, among: open) }
         let living = Set(store.model.sessions.filter { $0.isLive && !$0.isGone }.map(\.id))
         let ofRuns = open.filter { $0.claimedAt <= cutoff }.compactMap { run in
             job(run.name).flatMap {
@@ -28,9 +26,11 @@ extension World {
                 )
             }
         }
-        return (starts + unclaimedTimes(by: cutoff)).map {
-            $0.obligation(among: gossipMembers, by: cutoff)
-        }.filter { !$0.isExcused } + ofRuns
+        let jobs = (graph?.members.keys.sorted() ?? []).compactMap { master?.key($0) }
+        let waiting = snapshots(of: jobs, withSchedules: true).flatMap {
+            $0.obligations(by: cutoff)
+        }
+        return waiting.filter { !$0.isExcused } + ofRuns
     }
 
     /// The jobs that have timers, each with its trouble.
@@ -39,46 +39,48 @@ extension World {
             uid,
             timers in
             guard let key = timers.name, let job = job(key)?.job else { return nil }
-            var snapshot = JobSnapshot(
-                key,
-                uid: uid,
-                job,
-                unclaimed: nil,
-                starts: [],
-                at: storeClock
-            )
+            var snapshot = JobSnapshot(key, uid: uid, job, at: storeClock)
             snapshot.timers = TimerIncident(timers, of: job, at: storeClock)
             return snapshot
         }
     }
 
-    private func dueStart(_ trigger: Trigger, among open: [RunRecord]) -> DueStart? {
-        guard let (uid, job) = job(trigger.name) else { return nil }
-        var start = DueStart(trigger.key, trigger.cause, of: trigger.name, job.spec)
-        if let pool = job.spec.flow.pool, poolUse >= Self.poolLimit {
-            start.blocker = .fullPool(pool, limit: Self.poolLimit)
+    /// What decides whether the work of the jobs `keys` can start, as `WaitReader` reads it.
+    func waits(of keys: [ObjectKey]) -> [JobWaits] {
+        let known = keys.compactMap { key in job(key).map { (key: key, uid: $0.uid, job: $0.job) } }
+        let dryRun = store.model.dryRunClaims(
+            ClaimQuery(jobs: Set(known.map(\.uid))),
+            at: storeClock
+        )
+        let nodes = NodeFacts(gossipMembers)
+        return known.compactMap { key, uid, job in
+            dryRun.jobs[uid].map {
+                JobWaits(of: key, uid: uid, job, store: $0, nodes: nodes, at: storeClock)
+            }
         }
-        start.isJobRunning = open.contains { $0.key.job == uid }
-        start.hasWaitingShards = store.model.waiting.contains {
-            $0.key.job == uid && $0.cause.isShard
-        }
-        return start
     }
 
-    private func unclaimedTimes(by cutoff: Instant) -> [DueStart] {
-        (graph?.members ?? [:]).sorted { $0.key < $1.key }.compactMap { name, member in
-            let spec = member.job.spec
-            guard let key = master?.key(name), let text = spec.schedule,
-                let cursor = store.model.cursor(of: member.uid),
-                let schedule = try? Schedule(
-                    parsing: text,
-                    zone: spec.timeZone,
-                    in: SimulatedNode.zones,
-                    seed: member.uid.text
-                ),
-                let time = schedule.next(after: cursor), time <= cutoff
-            else { return nil }
-            return DueStart(RunKey(job: member.uid, scheduledTime: time), nil, of: key, spec)
+    /// The jobs `keys` as `JobScan` finds them.
+    func snapshots(of keys: [ObjectKey], withSchedules: Bool = false) -> [JobSnapshot] {
+        waits(of: keys).map { waits in
+            var snapshot = JobSnapshot(waits.name, uid: waits.uid, waits.job, at: storeClock)
+            snapshot.record(waits.placement, among: waits.nodes.members)
+            snapshot.record(waits, with: withSchedules ? unclaimedTime(of: waits) : [])
+            return snapshot
         }
+    }
+
+    /// The job's first scheduled time that is neither run nor skipped, if it has a schedule.
+    func unclaimedTime(of waits: JobWaits) -> [Diagnosis.Work] {
+        let spec = waits.job.spec
+        let schedule = spec.schedule.flatMap {
+            try? Schedule(
+                parsing: $0,
+                zone: spec.timeZone,
+                in: SimulatedNode.zones,
+                seed: waits.uid.text
+            )
+        }
+        return schedule?.next(after: waits.store.cursor).map { [.scheduledTime($0)] } ?? []
     }
 }

@@ -159,6 +159,7 @@ extension World {
         }
         let outcomes = try store.model.claim(claimant, id: id, items: taken, at: clock)
         inspector.claimed(items, outcomes, by: session, as: id, from: sender, self)
+        onClaim(items, outcomes)
         if let repairing, let graph = repairing.graph {
             for case .won(let grants) in outcomes {
                 for run in grants.compactMap({ store.model.run($0.run) }) {

@@ -47,6 +47,8 @@ final class World {
     var fault: LastingFault?
     var repairing: Repairing?
     var timerClients: TimerClients?
+    /// Called with each claim that the store has just decided.
+    var onClaim: ([ClaimItem], [ClaimOutcome]) -> Void = { _, _ in }
     var triggerWaits = TriggerWaits()
     /// The jobs of the trouble `flows`.
     var graph: JobGraph?

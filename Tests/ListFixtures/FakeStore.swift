@@ -130,9 +130,10 @@ extension FakeStore {
         throw nothing
     }
     package func waitingTriggers(of _: UID) throws(StoreError) -> [Trigger] { throw nothing }
-    package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
+    package func waitingTriggers(_: TriggerFilter, limit _: Int) throws(StoreError) -> TriggerPage {
         throw nothing
     }
+    package func dryRunClaims(_: ClaimQuery) throws(StoreError) -> ClaimDryRun { throw nothing }
     package func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]

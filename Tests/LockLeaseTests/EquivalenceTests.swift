@@ -86,7 +86,9 @@ private struct Pair {
         if waiting.contains(where: { triggerIDs[$0.id] == nil }) {
             // What one call makes has rising ids in both.
             let known = Set(triggerIDs.values)
-            let theirs = try await real.waitingTriggers(in: nil, limit: 1_000).map(\.id)
+            let theirs = try await real.waitingTriggers(.tenant(nil), limit: 1_000).triggers.map(
+                \.id
+            )
             let ours = waiting.map(\.id).filter { triggerIDs[$0] == nil }
             triggerIDs.merge(zip(ours.sorted(), theirs.filter { !known.contains($0) }.sorted())) {
                 $1

@@ -53,12 +53,16 @@ import Vocabulary
         #expect(try await bench.store.waitingTriggers(of: job.uid) == [second])
         #expect(try await bench.store.waitingTriggers(of: UID("none")).isEmpty)
         let third = try await bench.store.trigger(job.key, id: bench.request(), author: "bob")
-        for tenant in [nil, job.key.tenant] {
-            let all = try await bench.store.waitingTriggers(in: tenant, limit: 9)
-            #expect(all == [second, third])
-            #expect(try await bench.store.waitingTriggers(in: tenant, limit: 1) == [second])
+        let pages: [(TriggerFilter, limit: Int, [Trigger], isCut: Bool)] = [
+            (.tenant(nil), 2, [second, third], false), (.tenant(nil), 1, [second], true),
+            (.tenant(job.key.tenant), 9, [second, third], false), (.tenant("none"), 9, [], false),
+            (.id(third.id), 1, [third], false), (.id(first.id), 1, [], false),
+            (.repetitions(of: [job.uid]), 9, [], false),
+        ]
+        for (filter, limit, triggers, isCut) in pages {
+            let page = try await bench.store.waitingTriggers(filter, limit: limit)
+            #expect(page.triggers == triggers && page.isCut == isCut, "\(filter)")
         }
-        #expect(try await bench.store.waitingTriggers(in: "none", limit: 9).isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -114,8 +114,8 @@ import Vocabulary
 
     @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
         let retry = trigger(.retry(of: RunID("01R1")), attempt: 2)
-        #expect(retry.waitReason(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
-        #expect(retry.waitReason(at: at(21)).text == "for its turn to start attempt 2")
+        #expect(retry.formerWait(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
+        #expect(retry.formerWait(at: at(21)).text == "for its turn to start attempt 2")
     }
 
     @Test func `names each node's obstacle, once, when a start waits and no node is able`() {

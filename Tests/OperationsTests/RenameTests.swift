@@ -154,7 +154,7 @@ import Vocabulary
             "failures": store.lastFailures(in: "acme").map(\.name),
             "events": store.events(after: start, limit: 10)?.flatMap(\.events).map(\.name),
             "starts of the job": store.waitingTriggers(of: job.uid).map(\.name),
-            "all starts": store.waitingTriggers(in: nil, limit: 10).map(\.name),
+            "all starts": store.waitingTriggers(.tenant(nil), limit: 10).triggers.map(\.name),
             "due starts": store.dueTriggers(perJob: 1).map(\.name),
         ]
         for (read, keys) in table { #expect(Set((keys ?? []).map(\.name)) == ["b"], "\(read)") }

@@ -190,8 +190,17 @@ package actor InMemoryLeaseStore: LeaseStore {
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
 
+    package func waitingTriggers(_ filter: TriggerFilter, limit: Int) -> TriggerPage {
+        model.waitingTriggers(filter, limit: limit)
+    }
+
+    /// The first waiting starts of `tenant`, or of all tenants for `nil`.
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
-        model.waitingTriggers(in: tenant, limit: limit)
+        waitingTriggers(.tenant(tenant), limit: limit).triggers
+    }
+
+    package func dryRunClaims(_ query: ClaimQuery) -> ClaimDryRun {
+        model.dryRunClaims(query, at: clock())
     }
 
     package func timers(

@@ -174,6 +174,10 @@ package struct ModelStore: Sendable {
         model.triggerOutlook(perJob: limit, at: now)
     }
 
+    package mutating func dryRunClaims(_ query: ClaimQuery, at now: Instant) -> ClaimDryRun {
+        model.dryRunClaims(query, at: now)
+    }
+
     package mutating func execute(
         _ order: TimerOrder,
         at now: Instant

@@ -37,6 +37,8 @@ package struct JobDefinition: Equatable, Sendable {
     package let spec: JobSpec
     package var body = StoredBody()
     package let links: JobLinks
+    /// The scheduled times that must not be claimed, because they were decided ahead of time.
+    package var decidedAhead: [TimeRange] = []
     /// For an XXL-JOB task, the access tokens of the processes that run it, keyed by address.
     package var executors: [String: String] = [:]
     /// For a job on every node, the nodes that the store lists as alive but gossip does not.
@@ -145,6 +147,7 @@ extension Replica {
                     links: job.links
                 )
                 definition.body = StoredBody(record.body, of: job)
+                definition.decidedAhead = job.decidedAhead
                 for root in Set(job.links.chainRoots.values) {
                     definition.upstreamCreatedAt[root] = try connection.record(uid: root)?.createdAt
                 }

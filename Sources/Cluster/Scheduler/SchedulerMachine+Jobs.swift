@@ -70,6 +70,8 @@ extension SchedulerMachine {
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
         if let old { plans.release(old, &ranking) }
+        // An edit moves a cursor back only from so far ahead.
+        if jobs[slot].position.isAhead(of: now.wall) { jobs[slot].knowsCursor = false }
         reschedule(slot, at: now)
         // The worker that its due runs wait for may never come, as after a rollback.
         guard let formerNeed, formerNeed != worker(of: slot) else { return }

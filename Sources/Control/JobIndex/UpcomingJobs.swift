@@ -140,8 +140,10 @@ package actor UpcomingJobs {
         for tenant in tables.keys { tables[tenant]?.invalidateAll() }
     }
 
-    /// The time zones used by the jobs indexed so far.
-    package func zones(of tenant: String) -> Set<String> { tables[tenant]?.zones ?? [] }
+    /// The time zones used by the jobs indexed so far, of all tenants for `nil`.
+    package func zones(of tenant: String?) -> Set<String> {
+        Set(tables.filter { tenant == nil || $0.key == tenant }.values.flatMap(\.zones))
+    }
 
     /// Reads the job list or its changes, and returns whether it reached the end.
     private func read(at now: Instant, until deadline: MonotonicInstant) async -> Bool {

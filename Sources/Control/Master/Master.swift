@@ -151,6 +151,7 @@ package struct Master: Sendable {
                 }
             }
             group.addTask { await context.nodeWatch.run(context) }
+            group.addTask { await ProblemReporter(master: context).run() }
             group.addTask {
                 await context.doctor.keepChecking {
                     await DoctorRoutes(master: context).checkOtherMembers()

@@ -2,6 +2,7 @@
 
 package import API
 package import CronEval
+internal import LockLease
 package import Vocabulary
 
 /// Compiles schedules with the calendars that they use.
@@ -65,25 +66,42 @@ extension Job {
         return next(after: start, by: schedule, besides: plannedPauses)
     }
 
-    /// The first time of `schedule` after `instant` that none of `pauses` covers.
+    /// The first scheduled time after `cursor` under the job's present schedule and pauses.
+    package func firstUnclaimed(after cursor: Instant, by schedule: Schedule?) -> Instant? {
+        next(after: max(cursor, eras.last?.until ?? cursor), by: schedule)
+    }
+
+    /// The first time of `schedule` after `instant` that none of `pauses` covers, and that was not
+    /// decided ahead of time.
     package func next(
         after instant: Instant,
         by schedule: Schedule?,
         besides pauses: [Pause]
     ) -> Instant? {
         var due = schedule?.next(after: instant)
-        while let pause = due.flatMap({ Pause.inForce(nil, planned: pauses, at: $0) }) {
-            due = pause.until.flatMap { schedule?.next(after: $0) }
-        }
+        while let time = due,
+            let end = Pause.inForce(nil, planned: pauses, at: time)?.end
+                ?? decidedAhead.first(where: { $0.contains(time) })?.through
+        { due = end == .endOfTime ? nil : schedule?.next(after: end) }
         return due
+    }
+}
+
+extension Editor {
+    /// The time after which the job's schedule can start it: now, unless a clock was ahead.
+    package func firstOpenTime(of uid: UID, _ job: Job) async throws(Problem) -> Instant {
+        let cursor = try await convertingErrors { try await store.cursors(of: [uid])[uid] }
+        return cursor.flatMap { job.decided(by: $0, aheadOf: clock.now) } ?? clock.now
     }
 }
 
 extension ScheduleView {
     /// Creates the preview of `schedule` that is shown when `job` is saved.
-    package init(_ schedule: Schedule, of job: Job, at now: Instant) {
+    ///
+    /// No time up to `start` is listed.
+    package init(_ schedule: Schedule, of job: Job, at now: Instant, startingAfter start: Instant) {
         self.init(schedule, at: now)
-        let starts = sequence(first: now) { job.next(after: $0, by: schedule) }
+        let starts = sequence(first: max(now, start)) { job.next(after: $0, by: schedule) }
         items = Array(starts.dropFirst().prefix(3))
     }
 }

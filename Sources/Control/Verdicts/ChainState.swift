@@ -16,7 +16,8 @@ package struct ChainState: Sendable {
         package var waiting: [Trigger] = []
         /// The newest skips, if the job is the first, is paused or has pending starts.
         package var skips: [SkipRange] = []
-        package var blocker: Blocker?
+        /// Set if the job has pending starts, or is the first and has a time that is due.
+        package var waits: JobWaits?
 
         package init(_ name: String, uid: UID, _ job: Job) {
             (self.name, self.uid, self.job) = (name, uid, job)
@@ -78,18 +79,24 @@ package struct ChainState: Sendable {
         let (time, now, isFirst) = (facts.at, facts.now, !step.job.spec.isFollower)
         let isSerial = isFirst && step.job.spec.flow.isSerial
         if let own = step.obstacle(to: time, at: now) {
-            let isBackfill = step.start(for: time)?.cause.isBackfill == true && step.blocker == nil
-            guard isSerial || isBackfill, !step.begunTimes.contains(time),
-                !step.job.isPaused(at: now)
-            else { return own }
+            let obstacle = step.start(for: time).flatMap { step.diagnosis(of: .start($0)) }?
+                .obstacle
+            let isQueued =
+                switch obstacle {
+                case .refused(.busyChain), .earlierBackfill: true
+                default: isSerial
+                }
+            guard isQueued, !step.begunTimes.contains(time), !step.job.isPaused(at: now) else {
+                return own
+            }
             return oldestWork(at: now) ?? own
         }
         if isFirst, facts.isUnclaimed(after: cursor) {
             if step.job.isPaused(at: now) {
-                return step.waits(time, Reasons.waits.awaitsResume())
+                return step.obstacle(to: time, Reasons.waits.awaitsResume())
             }
             if isSerial, let earlier = oldestWork(at: now) { return earlier }
-            return step.waits(time, step.blocker?.waitReason ?? Reasons.waits.awaitsNode())
+            return step.diagnosis(of: .scheduledTime(time)).map(step.obstacle)
         }
         let skip = step.skips.first { $0.covers(time) }?.reason
         if skip == .paused, !isFirst, step.job.isPaused(at: now) {
@@ -129,28 +136,29 @@ extension ChainState.Step {
     /// Why the job has not finished `time`; `nil` if it has neither a run nor a start for it.
     fileprivate func obstacle(to time: Instant, at now: Instant) -> ChainState.Obstacle? {
         if let run = openRuns.last(where: { $0.key.scheduledTime == time }) { return runs(run) }
-        guard let start = start(for: time) else { return nil }
-        let isPaused = job.isPaused(at: now) && start.cause.waitsInPause
-        let isDue = start.notBefore <= now
-        if isDue, !isPaused, !start.cause.isShard,
-            let run = job.spec.blockingRun(among: openRuns)
-        {
+        guard let start = start(for: time), let wait = diagnosis(of: .start(start)) else {
+            return nil
+        }
+        if wait.obstacle == .refused(.overlap), let run = openRuns.min(by: { $0.id < $1.id }) {
             return runs(run)
         }
-        let reason = start.waitReason(at: now, isPaused: isPaused, blocker: isDue ? blocker : nil)
-        if case .allow = job.spec.overlap { return waits(time, reason) }
+        if case .allow = job.spec.overlap { return obstacle(wait) }
         let retried = waiting.filter(\.cause.isFurtherAttempt).map(\.key.scheduledTime).min()
-        guard isDue, let retried, retried < time else { return waits(time, reason) }
+        guard start.notBefore <= now, let retried, retried < time else { return obstacle(wait) }
         return obstacle(to: retried, at: now)
     }
 
-    fileprivate func waits(_ time: Instant, _ wait: Reason) -> ChainState.Obstacle {
-        ChainState.Obstacle(
-            job: name,
-            time: time,
-            reason: Reasons.waits.chainAwaitsStep(name, Reasons.why.waiting(wait)),
-            isProgressing: wait.code == Reasons.waits.awaitsNode.code
-        )
+    fileprivate func diagnosis(of work: Diagnosis.Work) -> Diagnosis? { waits?.diagnosis(of: work) }
+
+    fileprivate func obstacle(_ wait: Diagnosis) -> ChainState.Obstacle {
+        modified(obstacle(to: wait.scheduledTime, wait.reason)) {
+            $0.isProgressing = wait.isImminent
+        }
+    }
+
+    fileprivate func obstacle(to time: Instant, _ wait: Reason) -> ChainState.Obstacle {
+        let reason = Reasons.waits.chainAwaitsStep(name, Reasons.why.waiting(wait))
+        return ChainState.Obstacle(job: name, time: time, reason: reason)
     }
 
     private func runs(_ run: RunRecord) -> ChainState.Obstacle {
@@ -163,17 +171,5 @@ extension ChainState.Step {
             reason: Reasons.waits.chainAwaitsStep(name, state),
             isProgressing: wait == nil
         )
-    }
-}
-
-extension JobSpec {
-    /// The oldest of the job's `open` runs, if its overlap policy allows no further one.
-    func blockingRun(among open: [RunRecord]) -> RunRecord? {
-        if case .allow(let limit) = overlap,
-            Set(open.map(\.key.scheduledTime)).count < limit ?? .max
-        {
-            return nil
-        }
-        return open.min { $0.id < $1.id }
     }
 }

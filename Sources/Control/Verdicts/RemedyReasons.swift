@@ -13,6 +13,11 @@ package final class RemedyReasons: Catalogue {
     package let letOneWait = PlainSentence("let-one-wait", "queue one run instead of skipping it")
     package let letItWait = PlainSentence("let-it-wait", "queue the new run instead")
     package let runConcurrently = PlainSentence("run-side-by-side", "let runs overlap")
+    package let endRun = PlainSentence("end-run", "end the run, so that the next one can start")
+    package let reopen = PlainSentence(
+        "reopen-times",
+        "if the clock is right now, let the times that have not run start after all"
+    )
     package let letMoreWait = PlainSentence("let-more-wait", "let more runs wait")
     package let allowAnyNumber = PlainSentence(
         "allow-any-number",

@@ -1,4 +1,4 @@
-// Explains why a pending start, or a job that runs after other jobs (in a chain), is waiting.
+// Explains why an approval, or a job that runs after other jobs (in a chain), is waiting.
 
 package import LockLease
 package import Vocabulary
@@ -51,35 +51,5 @@ extension RunRecord {
             claimedAt + task.deadline,
             id
         )
-    }
-}
-
-extension Trigger {
-    /// The reason why this pending start is waiting.
-    ///
-    /// `isDue` means that it is the trigger's turn, so that only a `blocker` can delay it.
-    package func waitReason(
-        at now: Instant,
-        isDue: Bool = true,
-        isPaused: Bool = false,
-        blocker: Blocker? = nil
-    ) -> Reason {
-        if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
-        if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
-        if isDue, let blocker, blocker != .busyChain(key.scheduledTime) {
-            return blocker.waitReason
-        }
-        return switch cause {
-        case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
-        case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)
-        case .queued, .replacement, .catchUp: Reasons.waits.awaitsRun(cause.word)
-        case .retry, .nodeLoss:
-            notBefore > now
-                ? Reasons.waits.awaitsRetry(notBefore, key.attempt)
-                : Reasons.waits.awaitsRetryTurn(key.attempt)
-        case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
-        case .shard(let node): Reasons.waits.awaitsShard(node, key.shard.description)
-        case .schedule, .manual, .after, .timer: Reasons.waits.awaitsNode()
-        }
     }
 }

@@ -53,7 +53,36 @@ package final class WaitReasons: Catalogue {
         "awaits-part",
         "for [[{node}||a node]] to claim shard {part}"
     )
-    package let awaitsNode = PlainSentence("awaits-node", "for a node to claim it")
+    package let awaitsNode = Sentence<NodeName?>(
+        "awaits-node",
+        "for [[{node}||a node]] to claim it"
+    )
+    package let awaitsTroubledNode = Sentence<Reason, NodeName, Reason>(
+        "awaits-troubled-node",
+        "{wait} ({node}: {error})"
+    )
+    package let awaitsTime = Sentence<Instant>("awaits-time", "until {until}")
+    package let awaitsPing = PlainSentence("awaits-ping", "for the job's next ping")
+    package let awaitsSlot = Sentence<NodeName, Int, Int?, [Reason]>(
+        "overdue-slots-busy",
+        """
+        for a slot, since no eligible node has a free one ({node} has {slots}[[, {share} of them \
+        for timers]][[; held by {holders}]])
+        """
+    )
+    package let slotsOfJob = Sentence<String, Int>("slots-of-job", "{job}: {count}")
+    package let slotsOfOthers = Sentence<Int, Bool>(
+        "slots-of-others",
+        "other [[{is_foreign}tenants||jobs]]: {count}"
+    )
+    package let awaitsFreeWorker = Sentence<String, String>(
+        "awaits-free-worker",
+        "for a worker of {app} that has the handler {handler} and a free slot"
+    )
+    package let awaitsPoolTurn = Sentence<String, Int>(
+        "awaits-pool-turn",
+        "for its turn in the pool {pool} (limit {limit}), behind older or more urgent starts"
+    )
     package let awaitsEligibleNode = Sentence<Reason?>(
         "awaits-able-node",
         "for an eligible node[[: {nodes}]]"

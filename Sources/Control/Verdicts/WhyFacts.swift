@@ -1,6 +1,7 @@
 // The inputs from which `rota why` explains whether and why a job ran.
 
 package import LockLease
+internal import Manifests
 package import Vocabulary
 
 /// Everything known about one scheduled time of one job.
@@ -108,12 +109,10 @@ package struct WhyFacts: Sendable {
     package var podWait: Reason?
     /// The usage of the job's pool.
     package var pool: Reason?
-    /// The condition that prevents all nodes from taking a due start.
-    package var blocker: Blocker?
+    /// What decides whether the job's work can start now; `nil` if it is deleted.
+    package var waits: JobWaits?
     /// The job's timer summary, if it takes timers and the query names no time.
     package var timers: TimerSummary.Job?
-    /// The reason why the job's due timers are waiting.
-    package var timerWait: Reason?
     package var placement = Placement([])
 }
 
@@ -123,17 +122,21 @@ extension WhyFacts {
         dueStatus == .due && !effective.isPaused && at > cursor ?? .startOfTime
     }
 
-    /// What a due time that no node has claimed is waiting for.
-    var claimWait: Reason {
-        if let blocker { return blocker.waitReason }
-        guard placement.eligible.isEmpty else { return Reasons.waits.awaitsNode() }
-        let nodes = placement.ineligibleSummary ?? Reasons.why.noNodeKnown()
-        return Reasons.waits.awaitsEligibleNode(nodes)
+    /// Why the time in question has not started: its pending start's reason, if it has one.
+    var diagnosis: Diagnosis? {
+        let start = waiting.first { $0.key.scheduledTime == at }
+        return waits?.diagnosis(of: start.map { .start($0) } ?? .scheduledTime(at))
     }
 
     /// The job's oldest run for another time, if its overlap policy allows no further one.
     var blockingRun: RunRecord? {
-        job.spec.blockingRun(among: openRuns.filter { $0.key.scheduledTime != at })
+        guard diagnosis?.obstacle == .refused(.overlap) else { return nil }
+        return openRuns.filter { $0.key.scheduledTime != at }.min { $0.id < $1.id }
+    }
+
+    /// Says that the job's times are decided far into the future, if they are.
+    var decidedAhead: Reason? {
+        cursor.flatMap { $0.isAhead(of: now) ? Reasons.warnings.decidedAhead($0, name) : nil }
     }
 
     /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.

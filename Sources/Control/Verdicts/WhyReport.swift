@@ -57,7 +57,7 @@ package struct WhyReport: Equatable, Sendable {
         for quota in facts.quotas where verdict != .ran { add(.quota, quota) }
         let others = facts.waiting.count { $0.key.scheduledTime != facts.at }
         if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
-        if case .cooldown(let end)? = facts.blocker, verdict != .waiting {
+        if let end = facts.waits?.store.cooldownEnd, end > facts.now, verdict != .waiting {
             add(.waiting, Reasons.waits.awaitsCooldown(end))
         }
         // An unclaimed scheduled time has already reported its placement.
@@ -65,6 +65,10 @@ package struct WhyReport: Equatable, Sendable {
             !entries.contains(where: { $0.topic == .place })
         {
             explainPlacement(facts)
+        }
+        if let ahead = facts.decidedAhead {
+            if !entries.contains(where: { $0.reason == ahead }) { add(.notRun, ahead) }
+            remedies = [.init(.look, "rota job reopen \(facts.name)", Reasons.remedies.reopen())]
         }
         if let next = facts.next, verdict != .toCome { add(.next, Reasons.why.nextDue(next)) }
     }
@@ -98,7 +102,10 @@ package struct WhyReport: Equatable, Sendable {
             case .waiting where facts.step?.phase == .waiting && !chain.isEmpty: break
             case .waiting: causes.append(Reasons.why.waiting(line.reason))
             case .notRun, .approval: causes.append(line.reason)
-            case .pending: causes.append(Reasons.why.waiting(facts.claimWait))
+            case .pending:
+                // Any other obstacle has a line of its own.
+                guard let wait = facts.diagnosis, wait.isImminent || wait.lacksNode else { break }
+                causes.append(Reasons.why.waiting(wait.reason))
             case .place, .more: if verdict == .paused { causes.append(line.reason) }
             default: break
             }
@@ -166,7 +173,8 @@ package struct WhyReport: Equatable, Sendable {
         explainFailures(failures, of: facts.name, under: isUniform ? .timers : .more)
         if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
-            let overdue = Reasons.why.oldestTimerDue(first, facts.timerWait)
+            let wait = facts.waits?.diagnosis(of: .timers(since: first))
+            let overdue = Reasons.why.oldestTimerDue(first, wait?.reason)
             add(.more, first > facts.now ? Reasons.why.nextTimerDue(first) : overdue)
         }
         remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
@@ -221,17 +229,10 @@ package struct WhyReport: Equatable, Sendable {
         }
         if !facts.runs.isEmpty { explainRuns(facts) }
         if let trigger = facts.waiting.first(where: { $0.key.scheduledTime == facts.at }) {
-            let isPaused = facts.job.isPaused(at: facts.now)
-            let blocker = trigger.notBefore <= facts.now ? facts.blocker : nil
             let reason =
                 trigger.cause == .after && facts.step?.phase == .waiting
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, trigger.notBefore)
-                : trigger.waitReason(
-                    at: facts.now,
-                    isDue: facts.blockingRun == nil || trigger.cause.isShard,
-                    isPaused: isPaused,
-                    blocker: blocker
-                )
+                : facts.diagnosis?.reason ?? trigger.formerWait(at: facts.now)
             add(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
@@ -336,7 +337,10 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .pending
             let age = facts.at.duration(to: facts.now).roundedForDisplay
             add(.pending, Reasons.why.notClaimedYet(age))
-            explainPlacement(facts)
+            guard let wait = facts.diagnosis, !wait.isImminent, !wait.lacksNode else {
+                return explainPlacement(facts)
+            }
+            add(.waiting, wait.reason)
         }
     }
 
@@ -371,12 +375,21 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainSkip(_ skip: SkipRange, _ facts: WhyFacts) {
         let texts = SkipExplanation(skip.reason, facts)
         verdict = texts.verdict
+        if let ahead = facts.decidedAhead, skip.through > facts.now { return add(.missed, ahead) }
         setting = texts.setting
         add(texts.verdict == .missed ? .missed : .skipped, Self.range(skip, texts.reason))
         guard !facts.isDeleted else { return }
         // The store records the skip, but not the policies in effect then.
         if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt) {
             add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
+        }
+        // No setting and no backfill starts the job while that run goes on.
+        if skip.reason == .overlap, facts.job.spec.overlap == .forbid,
+            let run = facts.overlappingRun, run.state.isOpen, run.claimedAt <= facts.at
+        {
+            return remedies.append(
+                .init(.look, "rota run kill \(run.id)", Reasons.remedies.endRun())
+            )
         }
         if let remedy = texts.remedy { remedies.append(remedy) }
         guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }

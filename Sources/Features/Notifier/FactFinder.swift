@@ -82,12 +82,12 @@ package struct FactFinder: Sendable {
     }
 
     /// Infers from current store data whether a retry or other shards follow each of `runs`.
-    package func ends(_ runs: [RunRecord]) async throws(StoreError) -> [RunEnd] {
+    package func ends(_ runs: [RunRecord], at now: Instant) async throws(StoreError) -> [RunEnd] {
+        // A run from a time when the clock was ahead sorts as the newest, although it is not.
+        let runs = runs.filter { !$0.claimedAt.isAhead(of: now) }
         // Read triggers before runs, or an attempt claimed in between would appear in neither.
-        var following: [RunKey] = []
-        for tenant in Set(runs.filter { !$0.state.isSuccessful }.map(\.name.tenant)) {
-            following += try await store.waitingTriggers(in: tenant, limit: .max).map(\.key)
-        }
+        let failing = Set(runs.filter { !$0.state.isSuccessful }.map(\.key.job))
+        var following = try await store.waitingRepetitions(of: failing.sorted()).map(\.key)
         let recent = try await recentRuns(of: Array(Set(runs.map(\.key.job))))
         following += recent.values.joined().map(\.key)
         let attempts = Dictionary(following.map { ($0.firstAttempt, $0.attempt) }) { max($0, $1) }

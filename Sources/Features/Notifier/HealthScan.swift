@@ -1,9 +1,10 @@
 // Raises incidents from health scans: periodic checks for problems that produce no event.
 
-package import Gossip
-package import Messages
+internal import Gossip
+internal import Messages
 internal import Operations
-package import Vocabulary
+internal import Verdicts
+internal import Vocabulary
 
 /// Pure state kept between scans, for conditions that may soon open or close an incident.
 struct HealthScan {
@@ -31,6 +32,12 @@ struct HealthScan {
     /// When each job with a waiting start was last seen to have a node, if that was recently.
     private var lastHadNode: [UID: Instant] = [:]
 
+    /// The jobs for which a clock has written times ahead, with the latest such time.
+    private var ahead: [ObjectKey: Instant] = [:]
+    /// The jobs in `ahead` that were seen during this pass over all jobs.
+    private var seenAhead: Set<ObjectKey> = []
+    private var hasSeenAllJobs = false
+
     private var overdue: OverdueWatch
 
     init(_ timings: Timings) {
@@ -50,6 +57,7 @@ struct HealthScan {
     mutating func recordMemberHealth(
         _ members: [Member],
         failing checks: [FailedCheck]?,
+        listed problems: [ListedProblem]?,
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
@@ -57,6 +65,7 @@ struct HealthScan {
         let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
         alerts.record(ignoringStoreOutage(members, alerts), for: tenants, at: now)
         if let checks { alerts.record(checks, of: members, for: tenants, at: now) }
+        if let problems { alerts.record(problems, for: tenants, at: now) }
     }
 
     /// Opens, updates and closes incidents in `alerts` according to what one scan found.
@@ -89,9 +98,43 @@ struct HealthScan {
         }
         lapsed = lapsed.filter { alerts.open[$0] != nil }
         lastHadNode = lastHadNode.filter { $1.duration(to: now) < timings.missingNode }
+        applyTimesAhead(snapshot, into: &alerts, at: now)
         guard snapshot.isRoundOver else { return }
         appsWithoutWorker = appsWithoutWorker.filter { neededApps.contains($0.key) }
         neededApps = []
+    }
+
+    /// Keeps one incident open for each tenant that has jobs whose times are decided ahead.
+    private mutating func applyTimesAhead(
+        _ snapshot: ScanSnapshot,
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        for job in snapshot.jobs {
+            ahead[job.key] = job.aheadUntil
+            if job.aheadUntil != nil { seenAhead.insert(job.key) }
+        }
+        if snapshot.isRoundOver {
+            let seen = exchange(&seenAhead, with: [])
+            (ahead, hasSeenAllJobs) = (ahead.filter { seen.contains($0.key) }, true)
+        }
+        let byTenant = Dictionary(grouping: ahead, by: \.key.tenant)
+        for (tenant, jobs) in byTenant {
+            let names = jobs.map(\.key.name).sorted()
+            let more = names.count > 5 ? names.count - 5 : nil
+            let until = jobs.map(\.value).max() ?? now
+            let reason = Reasons.overdue.decidedAhead(Array(names.prefix(5)), more, until)
+            let incident = Incident(
+                .init(.decidedAhead, "schedules", in: tenant),
+                since: now,
+                reason: ""
+            )
+            alerts.raise(wait: incident, because: reason, at: now)
+        }
+        for topic in alerts.open.keys
+        where topic.kind == .decidedAhead && hasSeenAllJobs && byTenant[topic.tenant] == nil {
+            alerts.recover(topic, at: now)
+        }
     }
 
     /// Returns `members` without the flags left over from a recent store outage.
@@ -129,14 +172,17 @@ struct HealthScan {
         }
         alerts.recover(job.topic(.unreadable), at: now)
         if !spec.endsLeftoversByDefault { alerts.close(job.topic(.leftovers), as: .ended, at: now) }
+        alerts.recordRecipients(of: job.key, spec, at: now)
         if let failure = job.timers {
             let incident = job.incident(.timers, failure.reason, since: failure.since, at: now)
             alerts.raise(incident, because: failure.reason, causes: failure.causes, at: now)
         } else if job.isPaused {
             // Late timers are still waiting during a pause, so this is not a recovery.
             alerts.close(job.topic(.timers), as: .paused, at: now)
-        } else {
+        } else if job.timersAfterProblem == .succeeded {
             alerts.recover(job.topic(.timers), at: now)
+        } else if job.timersAfterProblem == .dismissed {
+            alerts.close(job.topic(.timers), as: .ended, at: now)
         }
         var cause = job.cause
         if let app = WorkerRequirement(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
@@ -145,54 +191,60 @@ struct HealthScan {
             cause = recordMissingWorker(app, &alerts, at: now)
         }
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
-        if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
-        for (kind, since) in [(Incident.Kind.late, job.overdue?.since), (.noNode, job.due)] {
+        if job.hasNode, !job.waits.isEmpty { lastHadNode[job.uid] = now }
+        for (kind, wait) in [(Incident.Kind.late, job.lateWait), (.noNode, job.waits.first)] {
             let topic = job.topic(kind)
-            if since != nil || alerts[topic] == nil || alerts[topic]?.healthySince != nil {
+            if wait != nil || alerts[topic] == nil || alerts[topic]?.healthySince != nil {
                 lapsed.remove(topic)
             } else if job.isPaused || !lapsed.insert(topic).inserted {
                 // The start is no longer waiting, but never began.
                 alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
             }
         }
-        for var incident in startIncidents(of: job, alerts.rules, at: now) {
-            if !job.hasNode { incident.cause = cause }
-            alerts.raise(incident, at: now)
-        }
+        applyWaits(of: job, spec, causedBy: job.hasNode ? nil : cause, into: &alerts, at: now)
     }
 
-    /// The incidents for a start of `job` that is late, was missed, or has no eligible node.
-    private func startIncidents(
+    /// Raises `late`, `not-started` and `no-node`, each once a wait has passed its threshold.
+    private func applyWaits(
         of job: JobSnapshot,
-        _ rules: MessageRules,
+        _ spec: JobSpec,
+        causedBy cause: Incident.Topic?,
+        into alerts: inout AlertMachine,
         at now: Instant
-    ) -> [Incident] {
-        guard let wait = job.longestWait else { return [] }
-        func incident(_ kind: Incident.Kind, _ why: Reason, _ wait: JobSnapshot.Wait) -> Incident {
+    ) {
+        func incident(_ kind: Incident.Kind, _ why: Reason, _ wait: Diagnosis) -> Incident {
             modified(job.incident(kind, why, since: wait.since, at: now)) {
                 $0[.instant] = wait.scheduledTime.description
+                $0.cause = cause
             }
         }
-        let (due, time) = wait
-        var found: [Incident] = []
-        if let overdue = job.overdue {
-            let reason = Reasons.incidents.startOverdue(overdue.scheduledTime, job.key.name)
-            let late = incident(.late, reason, overdue)
-            let delay = overdue.since.duration(to: now)
-            if delay >= Incident.lateThreshold || rules.matches(late, at: now) {
-                found.append(late)
-            }
-            if job.isMissed { found.append(incident(.notStarted, reason, overdue)) }
+        func reason(_ wait: Diagnosis) -> Reason {
+            Reasons.overdue.late(wait.scheduledTime, wait.reason, job.key.name)
         }
+        var isListed = false
+        if let wait = job.lateWait, case let late = incident(.late, reason(wait), wait),
+            wait.since.duration(to: now) >= Incident.lateThreshold
+                || alerts.rules.matches(late, at: now)
+        {
+            alerts.raise(wait: late, because: reason(wait), at: now)
+            isListed = true
+        }
+        if let wait = job.waits.first(where: { $0.work == .scheduledTime($0.scheduledTime) }) {
+            if !wait.isImminent { alerts.record(wait: wait.reason, of: job.key, at: now) }
+            if wait.since + spec.startDeadline < now {
+                let missed = incident(.notStarted, reason(wait), wait)
+                alerts.raise(modified(missed) { $0.describe(reason(wait)) }, at: now)
+                isListed = true
+            }
+        }
+        guard let wait = job.waits.first, !job.hasNode else { return }
         // A start that was queued before its node restarted has not lacked a node all that time.
-        let unplacedFor = max(due, lastHadNode[job.uid] ?? due).duration(to: now)
-        if !job.hasNode, !found.isEmpty || unplacedFor >= timings.missingNode {
-            let reason =
-                job.ineligibility.map { Reasons.incidents.noNodeEligible(time, $0.text) }
-                ?? Reasons.incidents.noNodeMatches(time)
-            found.append(incident(.noNode, reason, wait))
-        }
-        return found
+        let unplacedFor = max(wait.since, lastHadNode[job.uid] ?? wait.since).duration(to: now)
+        guard isListed || unplacedFor >= timings.missingNode else { return }
+        let why =
+            job.ineligibility.map { Reasons.incidents.noNodeEligible(wait.scheduledTime, $0.text) }
+            ?? Reasons.incidents.noNodeMatches(wait.scheduledTime)
+        alerts.raise(incident(.noNode, why, wait), at: now)
     }
 
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.
@@ -224,177 +276,5 @@ extension JobSnapshot {
     ) -> Incident {
         let base = Incident(topic(kind), since: since, seen: now, reason: reason.text, job: spec)
         return modified(base) { $0.job = uid }
-    }
-}
-
-extension Member {
-    /// The member's problems according to gossip.
-    package var failures: [(kind: Incident.Kind, reason: Reason)] {
-        guard isPresent else {
-            let sentence =
-                role == .master ? Reasons.incidents.masterFailed : Reasons.incidents.memberFailed
-            return state == .failed ? [(.nodeDown, sentence())] : []
-        }
-        var failures: [(kind: Incident.Kind, reason: Reason)] = []
-        if flags[.runnerUnresponsive] {
-            failures.append((.runnerSilent, Reasons.ineligibility.nodeRunnerSilent()))
-        }
-        if flags[.sessionLost] {
-            failures.append((.sessionLost, Reasons.incidents.sessionUnrenewed()))
-        }
-        if flags[.stale] { failures.append((.listDiverged, Reasons.ineligibility.listTooOld())) }
-        if flags[.diskFull] { failures.append((.diskFull, Reasons.incidents.diskFull())) }
-        if flags[.clockSkewed] { failures.append((.clockOff, Reasons.incidents.clockSkewed())) }
-        if flags[.resultsDelayed] { failures.append((.endsLate, Reasons.incidents.endsLate())) }
-        return failures
-    }
-}
-
-extension AlertMachine {
-    /// The open incidents about members that come from gossip, and not from their own checks.
-    private var gossipedTopics: [Incident.Topic] {
-        open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }
-    }
-
-    /// Updates the incidents about `members`, separately for each of `tenants`.
-    fileprivate mutating func record(_ members: [Member], for tenants: [String], at now: Instant) {
-        let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
-        // A member that gossip has forgotten has not necessarily recovered.
-        for topic in gossipedTopics {
-            guard let member = known[topic.subject] else { continue }
-            if member.state == .left {
-                close(topic, as: .deleted, at: now)
-            } else if member.state == .alive,
-                !member.failures.contains(where: { $0.kind == topic.kind })
-            {
-                recover(topic, at: now)
-            }
-        }
-        for member in members {
-            for (kind, reason) in member.failures {
-                for tenant in tenants {
-                    let topic = Incident.Topic(kind, member.name.text, in: tenant)
-                    raise(Incident(topic, since: now, reason: reason.text), at: now)
-                }
-            }
-        }
-    }
-
-    /// Processes all failing checks; only the default tenant sees their cluster-level details.
-    fileprivate mutating func record(
-        _ checks: [FailedCheck],
-        of members: [Member],
-        for tenants: [String],
-        at now: Instant
-    ) {
-        let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
-        let failing = Dictionary(grouping: checks, by: \.member.text)
-        for topic in open.keys where topic.kind == .checkFailed && failing[topic.subject] == nil {
-            if known[topic.subject]?.isPresent == true {
-                recover(topic, at: now)
-            } else {
-                close(topic, as: .ended, at: now)
-            }
-        }
-        // Checks also fail for problems that gossip reports sooner, as other incident kinds.
-        let listed = Set(gossipedTopics.map(\.subject))
-        for (name, failures) in failing where known[name]?.state != .failed {
-            let isEphemeral = known[name]?.isEphemeral == true
-            let hasStopped =
-                isEphemeral ? known[name]?.state != .alive : known[name]?.state == .left
-            var seen: Set<String> = []
-            let current = failures.filter {
-                !hasStopped || $0.mattersAfterStop(isEphemeral: isEphemeral)
-            }
-            let reasons = current.filter {
-                !($0.mayBeGossiped && listed.contains(name))
-                    && (seen.insert($0.name).inserted || $0.isIndependent)
-            }.map(\.reason)
-            guard !reasons.isEmpty else { continue }
-            // Each note nests the stored reason further, so their number is limited.
-            let details = reasons.dropFirst().prefix(7).reduce(reasons[0]) { $0.adding(note: $1) }
-            for tenant in tenants {
-                let seesDetails = tenant == Tenancy.standard
-                raise(
-                    Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
-                    because: seesDetails ? details : Reasons.incidents.checkFails(),
-                    causes: seesDetails ? seen.sorted() : [],
-                    at: now
-                )
-            }
-        }
-    }
-
-    /// Keeps an incident open for each job or app whose incoming requests were refused.
-    fileprivate mutating func recordRefusals(in snapshot: ScanSnapshot, at now: Instant) {
-        var over = Set(open.keys.filter { $0.kind == .refused || $0.kind == .declarationRefused })
-        for (refused, job) in snapshot.refusals {
-            let kind: Incident.Kind = refused.job == nil ? .declarationRefused : .refused
-            let topic = Incident.Topic(kind, refused.subject, in: refused.tenant)
-            over.remove(topic)
-            let incident = Incident(topic, since: now, reason: "", job: job)
-            raise(incident, because: refused.summary, causes: [refused.reason.code], at: now)
-        }
-        for topic in over { close(topic, as: .ended, at: now) }
-    }
-
-    /// Keeps an incident open for each tenant whose pending work was dropped by a restore.
-    fileprivate mutating func record(dropped: [String: Reason], at now: Instant) {
-        for topic in open.keys where topic.kind == .restore && dropped[topic.tenant] == nil {
-            close(topic, as: .ended, at: now)
-        }
-        for (tenant, reason) in dropped {
-            let incident = Incident(DroppedWork.topic(in: tenant), since: now, reason: "")
-            raise(incident, because: reason, causes: [], at: now)
-        }
-    }
-
-    /// Updates the incident `id` from the current state of its subject.
-    package mutating func record(_ subject: ScanSnapshot.Subject, of id: String, at now: Instant) {
-        guard let incident = incidents[id], incident.closed == nil else { return }
-        guard case .job(let uid, let isPaused, let ended) = subject, incident.job ?? uid == uid
-        else {
-            // A run can outlive its job.
-            if incident.topic.kind == .overdue, incident[.run] != nil { return }
-            return close(incident.topic, as: .deleted, at: now)
-        }
-        if isPaused, incident.topic.kind == .notStarted, incident[.cut] == nil {
-            return close(incident.topic, as: .paused, at: now)
-        }
-        record(isPaused: isPaused, of: incident.topic)
-        if let ended { endWait(of: ended) }
-    }
-
-    /// Raises incidents for an unfinished run; only policies define how long is too long.
-    package mutating func record(open run: RunRecord, of job: JobSpec?, at now: Instant) {
-        guard let job else { return }
-        func incident(_ kind: Incident.Kind, _ reason: Reason) -> Incident {
-            Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
-        }
-        // A takeover takes only seconds, even during an upgrade.
-        if run.isUnwatched,
-            (run.values.pod?.unwatchedSince ?? now).duration(to: now) >= .seconds(60)
-        {
-            raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
-        }
-        var length = Reasons.incidents.stillRunning(run.node)
-        if case .approval = job.task {
-            raise(incident(.approval, Reasons.incidents.approvalWanted(run.id)), at: now)
-            length = Reasons.incidents.stillWaiting(run.id)
-        }
-        guard
-            rules.policies[run.name.tenant]?.contains(where: { $0.kinds.contains(.tooLong) })
-                == true,
-            case let tooLong = incident(.tooLong, length), rules.matches(tooLong, at: now)
-        else { return }
-        raise(tooLong, at: now)
-    }
-
-    package mutating func apply(_ fact: RunFact) {
-        switch fact {
-        case .started(let run): handleStart(run)
-        case .ended(let end): handleEnd(end)
-        case .skipped(let skip): handleSkip(skip)
-        }
     }
 }

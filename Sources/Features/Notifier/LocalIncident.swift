@@ -40,7 +40,10 @@ package struct LocalIncident {
         if let failure {
             for tenant in Set(tenants + alerts.open.keys.map(\.tenant)) {
                 let topic = Incident.Topic(kind, subject, in: tenant)
-                alerts.raise(Incident(topic, since: now, reason: failure.text), at: now)
+                let incident = modified(Incident(topic, since: now, reason: "")) {
+                    $0.describe(failure)
+                }
+                alerts.raise(incident, at: now)
             }
         } else {
             for topic in alerts.open.keys { alerts.recover(topic, at: now) }

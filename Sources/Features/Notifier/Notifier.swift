@@ -89,6 +89,7 @@ package struct Notifier: Sendable {
             guard await Task.pause(for: rest) else { return }
             let members = host.members
             let current = needsRules ? await ifSuccessful { try await rules.current() } : nil
+            wakeUp.queue.yield(.storeError(host.monitor.lastStoreError))
             wakeUp.queue.yield(.woke(members, current))
         }
         return (machine.wakeAt, task)

@@ -8,7 +8,6 @@ package import Messages
 package import Operations
 package import Platform
 package import Sealing
-internal import Verdicts
 package import Vocabulary
 
 /// A member that can send messages.
@@ -32,6 +31,7 @@ package protocol NotifierHost: SendingHost {
     var tailer: StoreTailer { get }
     var timings: Timings { get }
     var operations: Operations { get }
+    var monitor: ActivityMonitor { get }
     /// Returns `members`, plus the nodes known only from the store, which count as alive.
     func workingMembers() async throws(StoreError) -> [Member]
     /// Signals the notifier, on whichever node it runs, that the store has work for it.
@@ -39,11 +39,6 @@ package protocol NotifierHost: SendingHost {
 }
 
 extension SendingHost {
-    /// Creates a helper that finds what keeps a job from starting, such as a full pool.
-    func blockerFinder(_ editor: Editor, among members: [Member]) -> BlockerFinder {
-        BlockerFinder(store: store, replica: replica, editor: editor, members: members)
-    }
-
     /// Makes one delivery attempt, after resolving the channel's encrypted and referenced secrets.
     package func send(_ order: Delivery, _ rules: MessageRules) async -> Attempt {
         var message = order.message

@@ -24,6 +24,8 @@ package struct NotifierMachine {
     package enum Event: Sendable {
         /// The time ``wakeAt`` has come; the rules are required only if ``needsRules`` is true.
         case woke([Member], MessageRules?)
+        /// The newest error of this node's calls to the store that have not succeeded since.
+        case storeError(String?)
         /// The store has new work for the notifier.
         case signalled
         /// The node is stopping: start no request, record the responses, and give up leadership.
@@ -71,6 +73,9 @@ package struct NotifierMachine {
     private var health = StoreHealth()
     /// The alert about a store outage, which is sent without the store.
     private var alarm: LocalIncident
+    private var storeError: String?
+    /// Whether the last tick has found the store failing.
+    private var isStoreFailing = false
     private var storeOutageUntil = Instant.epoch
     private var leaderTerm: NotifierTerm?
     private var phase = Phase.claiming
@@ -124,6 +129,7 @@ package struct NotifierMachine {
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .woke(let members, let rules): wake(members, rules, at: now)
+        case .storeError(let error): storeError = error
         case .signalled: isSignalled = true
         case .stopping: isStopping = true
         case .leadership(let leadership): apply(leadership, at: now)
@@ -135,6 +141,7 @@ package struct NotifierMachine {
         case .input(let input): apply(input, at: now)
         case .readFailed(let error):
             isAwaitingStore = false
+            health.record(error: error)
             election.resetTimeout()
             pausedUntil = now.monotonic + Self.retryPause
             actions.append(.log(.readFailed(error)))
@@ -172,7 +179,11 @@ package struct NotifierMachine {
     }
 
     private mutating func updateStoreAlarm(at now: Moment) {
-        let failure = health.failure(of: me)
+        // The outage lasts until the calls that failed succeed, and not only the notifier's own.
+        let lasting =
+            isStoreFailing ? storeError.map { Reasons.incidents.storeRefusesWrites(me, $0) } : nil
+        let failure = health.failure(of: me) ?? lasting
+        isStoreFailing = failure != nil
         if failure != nil { storeOutageUntil = now.wall + .seconds(60) }
         guard failure != nil || alarm.isActive else { return }
         // Keep refreshing, or Alertmanager would consider every incident resolved.
@@ -225,6 +236,7 @@ package struct NotifierMachine {
         guard let progress = leaderTerm?.committer.handle(result, at: now.wall) else { return }
         if case .stuck(let error) = progress {
             if !exchange(&isCommitFailing, with: true) { actions.append(.log(.notRecorded(error))) }
+            health.record(error: "\(error)")
             if case .full = error { health.recordRefusal("\(error)") }
             pausedUntil = now.monotonic + Self.retryPause
             return

@@ -89,10 +89,11 @@ actor NotifierReader {
             do {
                 try await InjectedFault.check("patrol")
                 let present = Set(host.members.filter(\.isPresent).map(\.name))
-                input.failedChecks = try await host.store.failedChecks(
+                let reports = try await host.store.healthReports(
                     present: present,
                     at: SystemClock.wall
                 )
+                (input.failedChecks, input.listedProblems) = (reports.checks, reports.problems)
                 var scanReader = scanReader
                 input.snapshot = try await scanReader.snapshot(
                     of: incidents,
@@ -126,7 +127,9 @@ actor NotifierReader {
         let head = try await host.store.eventHead()
         let now = SystemClock.wall
         scanReader.restart()
-        let ends = try await facts.ends(facts.lastEnds(of: request.watched)).filter(\.decidesHealth)
+        let ends = try await facts.ends(facts.lastEnds(of: request.watched), at: now).filter(
+            \.decidesHealth
+        )
         return RoundInput.Batch(ends.map(RunFact.ended), position: head, at: now)
     }
 }

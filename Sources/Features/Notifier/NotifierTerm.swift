@@ -125,7 +125,13 @@ struct NotifierTerm {
             // No member has this name, so the incident outlasts a hand-over and never recovers.
             checks?.append(.notifier(on: NodeName(Incident.eventsSubject), loss))
         }
-        healthScan.recordMemberHealth(members, failing: checks, into: &alerts, at: now)
+        healthScan.recordMemberHealth(
+            members,
+            failing: checks,
+            listed: input.listedProblems,
+            into: &alerts,
+            at: now
+        )
         if let snapshot = input.snapshot {
             healthScan.applyScan(snapshot, members, into: &alerts, at: now)
         }

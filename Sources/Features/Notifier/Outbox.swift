@@ -17,6 +17,8 @@ struct Outbox {
         case failing(ObjectKey, String)
         /// A channel accepted a message, and has no failed messages waiting.
         case healthy(ObjectKey)
+        /// A mail with a run's output was sent or given up.
+        case mailEnded(Message)
     }
 
     /// How soon a request must start after its message is marked as sending.
@@ -96,7 +98,10 @@ struct Outbox {
     /// Applies other members' requests to send or cancel messages, and queues their removal.
     mutating func apply(_ post: InboxContents) {
         for message in Self.ordered(post.messages) {
-            let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
+            // A node has sent this one by itself, or could not queue it.
+            let isOver = message.isRunOutput && message.state.isFinal
+            if isOver { reports.append(.mailEnded(message)) }
+            let writes = (isOver ? [] : admit(message)) + [.remove(Inbox.key(posting: message.id))]
             changes.append(LedgerChange(tenant: message.tenant, writes: writes))
         }
         for key in queues.keys.sorted() where !post.withdrawn.isEmpty {
@@ -144,6 +149,7 @@ struct Outbox {
         refused.response = rejection
         logEvents.append(.notSent(refused))
         if refused.isOfIncident { reports.append(.failing(message.channelKey, rejection)) }
+        if refused.isRunOutput { reports.append(.mailEnded(refused)) }
         if refused.isFiringAlert { reports.append(.undelivered(refused)) }
         return MessageKeys.writes(changing: refused)
     }
@@ -167,7 +173,10 @@ struct Outbox {
         _ messages: [Message],
         with writeTry: ((Message) -> LedgerWrite)? = nil
     ) {
-        for message in messages where message.state.isFinal { backlog.remove(message) }
+        for message in messages where message.state.isFinal {
+            backlog.remove(message)
+            if message.isRunOutput { reports.append(.mailEnded(message)) }
+        }
         let kept = messages.filter { !$0.isRefresh }
         changes += kept.map { message in
             let state = MessageKeys.writes(changing: message)
@@ -275,6 +284,7 @@ extension AlertMachine {
         switch report {
         case .refused(let alert): handleRejected(alert)
         case .undelivered(let alert): handleUndelivered(alert, at: now)
+        case .mailEnded(let mail): handleEnd(ofMail: mail, at: now)
         case .healthy(let channel): recover(topic(channel), at: now)
         case .failing(let channel, let response):
             let reason = Reasons.incidents.channelFails(channel.name, response.truncated(to: 120))

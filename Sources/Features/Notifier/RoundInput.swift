@@ -54,6 +54,8 @@ package struct RoundInput: Sendable {
     package var snapshot: ScanSnapshot?
     /// The failing checks, read separately from each scan because they explain why it fails.
     package var failedChecks: [FailedCheck]?
+    /// The problems that the masters list, read together with `failedChecks`.
+    package var listedProblems: [ListedProblem]?
     /// The reason `snapshot` is missing although a scan was requested.
     package var scanError: String?
 

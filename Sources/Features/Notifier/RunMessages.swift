@@ -1,5 +1,6 @@
 // Messages sent on behalf of this node's runs.
 
+internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Messages
@@ -77,6 +78,7 @@ package struct RunMessages: Sendable {
     /// Mails the output of the run `id`, if any, as cron would.
     package func mailOutput(of id: RunID, _ job: JobSpec, hasFailed: Bool) async {
         var (output, sent): (String?, Set<String>) = (nil, [])
+        var failure = ""
         // Retry for an hour if the store is unavailable.
         for _ in 0..<720 {
             do {
@@ -99,10 +101,12 @@ package struct RunMessages: Sendable {
                     sent.insert(recipient)
                 }
                 return
-            } catch let problem as Problem where problem.kind == .quota {
-                return host.log.error("message.not-sent", ["run": id.text, "why": problem.detail])
-            } catch { await Task.pause(for: .seconds(5)) }
+            } catch {
+                failure = "\(error)"
+                await Task.pause(for: .seconds(5))
+            }
         }
+        host.log.error("message.not-sent", ["run": id.text, "why": failure])
     }
 
     /// Posts `document` to the tenant's mail channel, or else sends it with this host's sendmail.
@@ -125,26 +129,44 @@ package struct RunMessages: Sendable {
             "job/" + run.name.name, run.name.name, run.id.text
         )
         // The run's log has the text already.
-        message.isPrivate = true
-        if let channel {
-            try await log.post([message], keep: channel.value.keep)
-            return await host.wakeNotifier()
+        (message.isPrivate, message.isRunOutput) = (true, true)
+        let attempt: Attempt
+        do throws(Problem) {
+            if let channel {
+                try await log.post([message], keep: channel.value.keep)
+                return await host.wakeNotifier()
+            }
+            try await log.admit([message])
+            // The host's mailer has a queue of its own.
+            attempt = await host.deliver(Delivery(message, by: .sendmail))
+        } catch {
+            guard error.kind == .quota else { throw error }
+            host.log.error("message.not-sent", ["run": run.id.text, "why": error.detail])
+            attempt = Attempt(.refused, error.detail)
         }
-        try await log.admit([message])
-        // The host's mailer has a queue of its own.
-        let attempt = await host.deliver(Delivery(message, by: .sendmail))
-        (message.state, message.response, message.tries) = (
+        await record(attempt, of: message)
+    }
+
+    /// Stores the only attempt at `mail`, and has the notifier list or end the job's problem.
+    private func record(_ attempt: Attempt, of mail: Message) async {
+        var mail = mail
+        (mail.state, mail.response, mail.tries) = (
             attempt.outcome == .sent ? .sent : .refused, attempt.response, 1
         )
-        message.document = MessageDocument()
-        do throws(StoreError) {
-            try await host.store.post(
-                MessageKeys.writes(adding: message, keep: .seconds(4 * 86_400)) + [
-                    MessageKeys.write(attempt, of: message, by: host.name, at: SystemClock.wall)
-                ]
-            )
-        } catch {
-            host.log.warning("message.not-recorded", ["run": run.id.text, "error": "\(error)"])
+        mail.document = MessageDocument()
+        var writes = MessageKeys.writes(adding: mail, keep: .seconds(4 * 86_400))
+        writes.append(MessageKeys.write(attempt, of: mail, by: host.name, at: SystemClock.wall))
+        if host.members.lacking(.mailOutcomes).isEmpty {
+            writes.append(MessageKeys.write(posting: mail))
+        }
+        for _ in 0..<720 where !Task.isCancelled {
+            do throws(StoreError) {
+                try await host.store.post(writes)
+                return await host.wakeNotifier()
+            } catch {
+                host.log.warning("message.not-recorded", ["run": mail.run, "error": "\(error)"])
+                await Task.pause(for: .seconds(5))
+            }
         }
     }
 }

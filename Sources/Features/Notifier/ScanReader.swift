@@ -13,8 +13,6 @@ package import Vocabulary
 
 /// Reads the data for a ``HealthScan``; each scan covers one page, and a round covers all jobs.
 struct ScanReader: Sendable {
-    /// The number of longest-waiting starts to examine.
-    private static let startLimit = 1_000
     /// The maximum number of replica pages per scan, each of at most a megabyte.
     private static let readLimit = 4
     /// The maximum number of pages of due jobs checked per scan.
@@ -74,11 +72,12 @@ struct ScanReader: Sendable {
         }
         snapshot.refusals = try await refusals()
         snapshot.dropped = try await host.operations.backups.droppedWork()
+        let members = try await host.workingMembers()
         let summary = try await host.store.timerSummary()
         let timers = try await TimerIncident.all(
             in: summary,
             on: host,
-            editor: host.operations.editor,
+            among: members,
             lateness: host.timings.overdueWork
         )
         let listed = incidents.filter { $0.topic.kind == .overdue }
@@ -102,26 +101,65 @@ struct ScanReader: Sendable {
         let page = try await nextJobs()
         snapshot.isRoundOver = lastJob == nil
         let cutoff = SystemClock.wall - host.timings.obligationDelay
-        var records = page
-        try await markEditedJobs()
-        for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
-            if let record = try await host.replica.record(key) { records.append(record) }
-        }
-        let members = try await host.workingMembers()
-        snapshot.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
-        snapshot.timerEnds = try await timerEnds(of: snapshot.jobs, in: summary)
-        for entry in snapshot.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
-        var finder = ObligationFinder(
+        let finder = ObligationFinder(
             host,
-            among: members,
             following: obligations,
             listed: Set(listed.compactMap(\.topic.job)),
             at: SystemClock.wall
         )
+        try await markEditedJobs()
+        let outlook = try await host.store.triggerOutlook(perJob: 1)
+        let records = try await records(
+            page,
+            and: jobsDue(before: cutoff).union(urgent),
+            finder.jobsToDiagnose(among: outlook.due)
+        )
+        snapshot.jobs = try await JobScan(host, schedules: schedules, members: members)
+            .snapshots(of: records, outlook, watching: watched, finder)
+        try await addTimers(timers, of: incidents, in: summary, to: &snapshot.jobs)
+        snapshot.timerEnds = try await timerEnds(of: snapshot.jobs, in: summary)
+        for entry in snapshot.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
         obligations = try await finder.obligations(in: snapshot)
         snapshot.obligations = obligations
         if audit?.isCurrent == true { snapshot.failures = try await lastFailures(of: page) }
         return snapshot
+    }
+
+    /// The jobs of `page`, and the others that have these `names` or `uids`.
+    private func records(
+        _ page: [ObjectRecord],
+        and names: Set<ObjectKey>,
+        _ uids: [UID]
+    ) async throws -> [ObjectRecord] {
+        var records = page
+        for key in names.subtracting(page.map(\.key)) {
+            if let record = try await host.replica.record(key) { records.append(record) }
+        }
+        for uid in Set(uids).subtracting(records.map(\.uid)) {
+            if let record = try await host.replica.record(uid: uid) { records.append(record) }
+        }
+        return records
+    }
+
+    /// Gives each of `jobs` the problem of its timers, or what has become of their former one.
+    private func addTimers(
+        _ problems: [ObjectKey: TimerIncident],
+        of incidents: [Incident],
+        in summary: TimerSummary,
+        to jobs: inout [JobSnapshot]
+    ) async throws(StoreError) {
+        let open = Dictionary(incidents.map { ($0.topic, $0.last) }) { $1 }
+        for (index, job) in jobs.enumerated() {
+            jobs[index].timers = problems[job.key]
+            guard problems[job.key] == nil, let last = open[.init(.timers, of: job.key)] else {
+                continue
+            }
+            jobs[index].timersAfterProblem = try await host.store.timerOutcome(
+                of: job.uid,
+                since: last,
+                in: summary
+            )
+        }
     }
 
     /// Queues the jobs edited since the last scan, so that their next due time is read again.
@@ -166,7 +204,10 @@ struct ScanReader: Sendable {
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
             last.append(try await host.store.representativeRun(for: run))
         }
-        return try await facts.ends(last.filter { RunState.failures.contains($0.state) })
+        return try await facts.ends(
+            last.filter { RunState.failures.contains($0.state) },
+            at: SystemClock.wall
+        )
     }
 
     /// The next page of open runs, and those of `others` that are still open.
@@ -254,27 +295,6 @@ struct ScanReader: Sendable {
         return page
     }
 
-    /// The waiting starts of `jobs`, reread per tenant or job if a read reaches its limit.
-    private func starts(
-        of jobs: [ObjectRecord],
-        watching watched: Set<ObjectKey>
-    ) async throws(StoreError) -> [UID: [Trigger]] {
-        let store = host.store
-        let first = try await store.waitingTriggers(in: nil, limit: Self.startLimit)
-        guard first.count == Self.startLimit else {
-            return Dictionary(grouping: first, by: \.key.job)
-        }
-        var starts: [UID: [Trigger]] = [:]
-        for (tenant, jobs) in Dictionary(grouping: jobs, by: \.key.tenant) {
-            let own = try await store.waitingTriggers(in: tenant, limit: Self.startLimit)
-            starts.merge(Dictionary(grouping: own, by: \.key.job)) { $1 }
-            for job in jobs where own.count == Self.startLimit && watched.contains(job.key) {
-                starts[job.uid] = try await store.waitingTriggers(of: job.uid)
-            }
-        }
-        return starts
-    }
-
     /// The current state of the job or member that `incident` is about; `nil` if not checked.
     private func subject(of incident: Incident) async throws -> ScanSnapshot.Subject? {
         let topic = incident.topic
@@ -293,61 +313,6 @@ struct ScanReader: Sendable {
             guard run != nil else { return .gone }
         }
         return .init(record, ended: run?.state.isOpen == false ? run : nil, at: SystemClock.wall)
-    }
-
-    private func jobs(
-        _ records: [ObjectRecord],
-        timers: [ObjectKey: TimerIncident],
-        among members: [Member],
-        watching watched: Set<ObjectKey>
-    ) async throws -> [JobSnapshot] {
-        guard !records.isEmpty else { return [] }
-        // Take the time first, so a run claimed during the reads does not look unclaimed.
-        let now = SystemClock.wall
-        let cursors = try await host.store.cursors(of: records.map(\.uid))
-        let starts = try await starts(of: records, watching: watched)
-        var snapshots: [JobSnapshot] = []
-        for record in records {
-            guard let job = ifValid({ try JobDocument.decodeBody(record.body) }) else {
-                snapshots.append(JobSnapshot(unreadable: record))
-                continue
-            }
-            var unclaimed: Instant?
-            if let cursor = cursors[record.uid] {
-                let start = max(cursor, record.updatedAt, job.pauseEnd(by: now) ?? cursor)
-                unclaimed = try await schedules.schedule(of: record, job)?.next(after: start)
-            }
-            let pings = PingDeadlines(of: record.uid, job, zones: host.zones, in: host.store)
-            let ping = try await pings?.nextPing()
-            var cooledAt = Instant.epoch
-            if let length = job.spec.flow.cooldown,
-                starts[record.uid]?.contains(where: { $0.notBefore < now }) == true
-            {
-                cooledAt = Cooldown(try await host.store.ledger(Cooldown.key(record.uid))).end(
-                    of: length,
-                    at: now
-                )
-            }
-            var snapshot = JobSnapshot(
-                record.key,
-                uid: record.uid,
-                job,
-                unclaimed: unclaimed,
-                ping: ping,
-                cooledAt: cooledAt,
-                starts: starts[record.uid] ?? [],
-                at: now
-            )
-            snapshot.cursor = cursors[record.uid]
-            snapshot.isPingMissing = try await pings?.isMissed(by: now) ?? false
-            snapshot.pingDeadline = try await pings?.earliest(at: now)
-            snapshot.timers = timers[record.key]
-            if snapshot.due != nil || watched.contains(record.key) {
-                snapshot.checkPlacement(among: members)
-            }
-            snapshots.append(snapshot)
-        }
-        return snapshots
     }
 }
 

@@ -17,6 +17,9 @@ struct StoreHealth {
     /// The error with which a full store rejected the last write.
     private var refusal: String?
 
+    /// The error of the last request that failed, until a write succeeds.
+    private var lastError: String?
+
     mutating func tick() {
         readTicks = readTicks.map { $0 + 1 }
         writeTicks = writeTicks.map { $0 + 1 }
@@ -30,6 +33,7 @@ struct StoreHealth {
     mutating func record(_ leadership: Leadership) {
         sessionlessTicks = leadership.liveNodes.isEmpty ? sessionlessTicks ?? 0 : nil
     }
+    mutating func record(error: String) { lastError = error }
     mutating func recordRefusal(_ error: String) { refusal = error }
     /// Resets the counters after a successful write by this or another node.
     mutating func finishWrite() { self = Self() }
@@ -38,12 +42,14 @@ struct StoreHealth {
 
     /// Why `node` cannot use the store, or `nil` if it can.
     func failure(of node: NodeName) -> Reason? {
-        guard isReadable else { return Reasons.incidents.storeUnreachable(node) }
+        let unreachable = Reasons.incidents.storeUnreachable(node)
+        let failure = lastError.map { unreachable.adding(note: .relaying($0.truncated(to: 300))) }
+        guard isReadable else { return failure ?? unreachable }
         if sessionlessTicks ?? 0 >= Self.timeoutTicks * 2 {
             return Reasons.incidents.storeRefusesWrites(node, "no node can open a session")
         }
         guard writeTicks ?? 0 >= Self.timeoutTicks else { return nil }
         return refusal.map { Reasons.incidents.storeRefusesWrites(node, $0) }
-            ?? Reasons.incidents.storeUnreachable(node)
+            ?? failure ?? unreachable
     }
 }

@@ -1,11 +1,12 @@
 // Detects problems with a job's timers, which are one-off delayed starts.
 
+package import Gossip
 package import LockLease
 internal import JobList
 internal import Manifests
 internal import Messages
 internal import Verdicts
-package import Operations
+internal import Operations
 package import Vocabulary
 
 /// One problem covering all of a job's timers; performs no I/O.
@@ -13,6 +14,15 @@ package import Vocabulary
 /// It lasts until no timer is failed, expired or late, and the quota has room. A successful run
 /// does not end it, or it would flap with every timer.
 package struct TimerIncident: Equatable, Sendable {
+    /// What has become of a job's timers since they last had a problem.
+    enum Outcome {
+        case succeeded
+        /// None has succeeded, but some are running or due.
+        case pending
+        /// None has succeeded, so somebody has cancelled those that had the problem.
+        case dismissed
+    }
+
     package let reason: Reason
     package let since: Instant
     /// The last run of the failed timer that `reason` describes.
@@ -101,7 +111,7 @@ extension TimerIncident {
         in summary: TimerSummary,
         of tenant: String? = nil,
         on host: some SendingHost,
-        editor: Editor,
+        among members: [Member],
         lateness: Duration
     ) async throws -> [ObjectKey: Self] {
         let jobs = summary.jobs.filter { tenant == nil || $1.name?.tenant == tenant }
@@ -110,26 +120,23 @@ extension TimerIncident {
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = summary.clock - lateness
         let explained = explainedJobs(among: jobs)
-        var blockers = host.blockerFinder(editor, among: host.members)
+        let behind = jobs.filter { $1.oldest[.waiting] ?? .endOfTime <= cutoff }.keys
+        let waits = try await WaitReader(store: host.store, replica: host.replica, members: members)
+            .waits(of: behind)
         var incidents: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
-            let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff
+            let wait = waits[uid]?.diagnosis(of: .timers(since: timers.oldest[.waiting] ?? cutoff))
             guard let key = timers.name,
-                isBehind || retried[uid] != nil || full[uid] != nil || timers.counts[.failed] != nil
+                wait != nil || retried[uid] != nil || full[uid] != nil
+                    || timers.counts[.failed] != nil
                     || timers.counts[.expired] != nil,
                 let record = try await host.replica.record(key),
                 let job = JobDocument.salvage(record.body)?.job
             else { continue }
             var paced = Instant.epoch
             // The rate limit does not justify the wait if no node may run the job.
-            if isBehind, let name = job.spec.flow.pool,
-                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).eligible
-                    .isEmpty
-            {
-                paced = try await host.store.pacedUntil(
-                    of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
-                    at: summary.clock
-                )
+            if wait?.lacksNode == false, case .poolRate(_, _, let end)? = waits[uid]?.store.pacing {
+                paced = end
             }
             let failed =
                 explained.contains(uid)
@@ -141,7 +148,7 @@ extension TimerIncident {
                 retried: retried[uid],
                 failure: failed?.attempts.last,
                 refusal: failed?.refusal?.reason,
-                wait: isBehind ? await blockers.waitReason(ofTimersOf: key, at: nil) : nil,
+                wait: wait?.reason,
                 rateLimitedUntil: paced,
                 lateness: lateness,
                 at: summary.clock
@@ -152,6 +159,22 @@ extension TimerIncident {
 }
 
 extension LeaseStore {
+    /// What has become of the timers of `job` since `time`, when they still had a problem.
+    func timerOutcome(
+        of job: UID,
+        since time: Instant,
+        in summary: TimerSummary
+    ) async throws(StoreError) -> TimerIncident.Outcome {
+        // A scan notes the time some moments after it has read the timers.
+        let start = TimerPosition(at: time - .seconds(10), keyHash: TimerHash(0))
+        if try await !timers(.page(job, .done, after: start, limit: 1)).isEmpty {
+            return .succeeded
+        }
+        let oldest = summary.jobs[job]?.oldest ?? [:]
+        let isBusy = oldest[.running] != nil || oldest[.waiting] ?? .endOfTime <= summary.clock
+        return isBusy ? .pending : .dismissed
+    }
+
     /// A failed timer of `job`: one from the last minute, or else the oldest.
     fileprivate func failedTimer(
         of job: UID,

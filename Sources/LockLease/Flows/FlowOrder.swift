@@ -22,6 +22,8 @@ package enum FlowOrder: Equatable, Sendable {
     case abandon(UID, RunID, machine: String? = nil)
     /// Changes nothing, but is refused if the chain that this job leads is busy.
     case checkChainIdle(UID)
+    /// Makes these pending starts of a job due now.
+    case makeDue(UID, Set<TriggerID>)
     /// A dry run, which returns the order's outcome without changing anything.
     indirect case dryRun(Self)
 

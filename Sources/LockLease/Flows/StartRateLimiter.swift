@@ -9,6 +9,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct StartRateLimiter: StoreEncodable {
+    let rate: StartRate
     private let capacity: Int64
     /// The time to refill one start; this and the other times are in microseconds.
     private let interval: Int64
@@ -17,6 +18,7 @@ struct StartRateLimiter: StoreEncodable {
     private var emptyAt: Int64
 
     init(_ rate: StartRate, _ bytes: [UInt8]?, at time: Instant) {
+        self.rate = rate
         capacity = Int64(max(1, rate.count / 20))
         let refills = Int64(rate.count) - capacity + 1
         interval = (rate.period.length.milliseconds * 1_000 + refills - 1) / refills

@@ -49,25 +49,27 @@ extension StoreModel {
         return end
     }
 
-    /// The response to a node that claims a pending start during a cooldown; `nil` if it may run.
-    ///
-    /// The start may be moved to the end of the cooldown, which is reported as a win with no runs.
-    mutating func cooldownRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
-        guard job.flow.cooldown != nil else { return nil }
-        if case .manual = trigger.cause { return nil }
-        guard let end = cooldownEnd(of: job) else {
-            // Backfill triggers are always older, and would starve the schedule for days.
-            let yields =
-                trigger.cause.isBackfill && cooldown(of: job).wasBackfill
-                && triggers(of: job.uid).contains { !$0.cause.isBackfill && $0.notBefore <= now }
-            return yields ? .taken(cursor: job.at) : nil
+    /// Refuses a pending start during the cooldown of its job.
+    mutating func checkCooldown(for trigger: Trigger, of job: JobCursor) throws(ClaimRefusal) {
+        guard job.flow.cooldown != nil else { return }
+        if case .manual = trigger.cause { return }
+        if let end = cooldownEnd(of: job) { throw .cooldown(until: end) }
+        // Backfill triggers are always older, and would starve the schedule for days.
+        if trigger.cause.isBackfill, cooldown(of: job).wasBackfill,
+            triggers(of: job.uid).contains(where: { !$0.cause.isBackfill && $0.notBefore <= now })
+        {
+            throw .othersFirst
         }
+    }
+
+    /// Moves a start that was refused to the end of the cooldown; returns whether it did.
+    mutating func postponeForCooldown(_ trigger: Trigger, of job: JobCursor) -> Bool {
         // Never move backfills or catch-ups: there may be thousands, ordered by their times.
-        guard trigger.notBefore < end, !trigger.cause.isBackfill, trigger.cause != .catchUp else {
-            return .early(clock: trigger.notBefore + end.duration(to: now))
-        }
+        guard let end = cooldownEnd(of: job), trigger.notBefore < end, !trigger.cause.isBackfill,
+            trigger.cause != .catchUp
+        else { return false }
         move(trigger, to: hold(job) ?? end)
-        return .won([])
+        return true
     }
 
     /// Records whether the latest start was a backfill, so that other starts get their turn.
@@ -101,7 +103,7 @@ extension StoreModel {
         return (running + begun).max() ?? due
     }
 
-    private mutating func cooldown(of job: JobCursor) -> Cooldown {
+    mutating func cooldown(of job: JobCursor) -> Cooldown {
         Cooldown(value(Cooldown.key(job.uid)))
     }
 
@@ -116,7 +118,7 @@ extension StoreModel {
     }
 
     /// Reschedules `trigger` by replacing it, since back ends index triggers by time.
-    private mutating func move(_ trigger: Trigger, to time: Instant) {
+    mutating func move(_ trigger: Trigger, to time: Instant) {
         guard let lineage = pending.removeValue(forKey: trigger.id)?.lineage else { return }
         add(trigger.key, of: trigger.name, trigger.cause, lineage, notBefore: time)
     }

@@ -32,37 +32,38 @@ extension StoreModel {
         add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : cooldownEnd ?? now)
     }
 
-    /// Decides a claim of `trigger`: `nil` if a run may start, and otherwise the reply to the node.
+    /// Applies `overlap` and the job's flow to a claim of `trigger`; `true` if a run may start.
     ///
     /// If the step is instead sharded, skipped or made to wait for upstream jobs, the trigger is
-    /// consumed and the reply is a win with no runs. After `.taken` (the run cannot start yet) and
-    /// `.early` (this node must wait), the trigger stays pending.
-    mutating func outcomeWithoutRun(
-        of trigger: Trigger,
-        _ job: JobCursor,
+    /// consumed. After a refusal it stays pending.
+    mutating func admitToFlow(
+        _ trigger: Trigger,
+        of job: JobCursor,
         by node: NodeName
-    ) -> ClaimOutcome? {
+    ) throws(ClaimRefusal) -> Bool {
         if case .shard(let owner) = trigger.cause {
             // After the start deadline, another node claims the shard only to report it as lost.
             let isLate = trigger.notBefore.duration(to: now) >= job.flow.startDeadline
-            if let owner, owner != node, !isLate { return .early(clock: now) }
-            return poolRefusal(of: trigger, job)
+            if let owner, owner != node, !isLate { throw .otherNode }
+            try admitToPool(trigger, of: job)
+            return true
         }
-        guard job.hasCapacity else { return .taken(cursor: job.at) }
-        guard let flow = job.policy.flow else { return nil }
-        guard !job.lacksNodes(in: claimContext) else { return .taken(cursor: job.at) }
+        guard job.hasCapacity else { throw .overlap }
+        guard let flow = job.policy.flow else { return true }
+        guard !job.lacksNodes(in: claimContext) else { throw .noNodes }
         if flow.shards != nil,
             activeTimes(of: job.uid, counting: \.isShard).count >= job.capacity
         {
-            return .taken(cursor: job.at)
+            throw .overlap
         }
-        if let refusal = cooldownRefusal(of: trigger, job) { return refusal }
-        guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
-        guard holdOrShard(trigger.key, trigger.cause, of: job) else {
-            return poolRefusal(of: trigger, job)
+        try checkCooldown(for: trigger, of: job)
+        if let other = awaitedChainTime(trigger, of: job) { throw .busyChain(other) }
+        guard !holdOrShard(trigger.key, trigger.cause, of: job) else {
+            pending[trigger.id] = nil
+            return false
         }
-        pending[trigger.id] = nil
-        return .won([])
+        try admitToPool(trigger, of: job)
+        return true
     }
 
     /// Makes a step wait for upstream jobs, give up on them, or be sharded; returns whether it did.

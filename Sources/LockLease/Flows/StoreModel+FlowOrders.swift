@@ -36,6 +36,11 @@ extension StoreModel {
             outcome.blocker = job(uid).flatMap { busyTime(inChainOf: $0) }.map {
                 .chainBusy($0)
             }
+        case .makeDue(let uid, let ids):
+            for start in triggers(of: uid) where ids.contains(start.id) {
+                move(start, to: now)
+                outcome.jobs = [start.name.name]
+            }
         case .dryRun(let order):
             var copy = self
             outcome = copy.applyFlowOrder(order, at: now)

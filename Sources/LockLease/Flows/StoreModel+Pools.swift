@@ -12,6 +12,9 @@ struct PoolName {
     init(text: String) { self.text = text }
     init(_ pool: ObjectKey) { text = "\(pool.tenant):\(pool.name)" }
 
+    /// The name without the tenant.
+    var name: String { String(text.drop { $0 != ":" }.dropFirst()) }
+
     fileprivate var limitKey: String { "pool/" + text }
     fileprivate var rateKey: String { "pool-rate/" + text }
     fileprivate var usageKey: String { "local/pool/" + text }
@@ -42,13 +45,22 @@ package enum PoolLimit {
 }
 
 extension LeaseStore {
-    /// Until when the rate limit of `pool` may delay starts; the distant past if it has none.
-    package func pacedUntil(of pool: ObjectKey, at now: Instant) async throws(StoreError) -> Instant
-    {
-        let name = PoolName(pool)
-        let stored = try await ledger(keys: [name.rateKey, name.limiterKey])
-        let rate = stored[name.rateKey].flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
-        return rate.map { StartRateLimiter($0, stored[name.limiterKey], at: now).fullAt } ?? .epoch
+    /// The runs that the store counts against the limit of `pool`, oldest first.
+    package func runs(inPool pool: ObjectKey) async throws(StoreError) -> [RunRecord] {
+        let holders = try await dryRunClaims(ClaimQuery(pools: [pool])).pools[pool]?.holders ?? []
+        var runs = try await openRuns { $0.tenant = pool.tenant }
+            .filter { holders.contains($0.key.job) }
+        let key = TimerUsage.key(pool: pool)
+        for (uid, timers) in try await timerSummary().jobs where timers.counts[.running] != nil {
+            guard timers.name == nil || timers.name?.tenant == pool.tenant else { continue }
+            try await scanTimers(of: uid, .running) { timer in
+                if let run = timer.run, run.ledgerKeys.contains(key) {
+                    runs.append(timer.record(of: run))
+                }
+                return true
+            }
+        }
+        return runs.sorted { $0.id < $1.id }
     }
 }
 
@@ -72,13 +84,17 @@ private struct PoolUsage: StoreEncodable {
     /// The uids of the jobs that have used such a reservation since a timer last started.
     var served: Set<String> = []
 
-    init(_ bytes: [UInt8]?) {
+    /// Decodes the usage, without the times that a clock wrote while it was ahead of `now`.
+    init(_ bytes: [UInt8]?, at now: Instant) {
         var reader = ByteReader(bytes ?? [])
         jobs = (ifValid { try reader.texts() } ?? []).map { UID($0) }
         freedAt = ifValid { try reader.instant() } ?? .epoch
         lapsed = ifValid { try reader.named { try $0.instant() } } ?? [:]
         offered = ifValid { try reader.named { try $0.instant() } } ?? [:]
         served = Set(ifValid { try reader.texts() } ?? [])
+        if freedAt.isAhead(of: now) { freedAt = .epoch }
+        lapsed = lapsed.filter { !$1.isAhead(of: now) }
+        offered = offered.filter { !$1.isAhead(of: now) }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -129,7 +145,7 @@ extension StoreModel {
     mutating func usePool(of job: UID, hasFreedSlot: Bool = false) {
         guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.usageKey
         else { return }
-        var use = PoolUsage(value(key))
+        var use = PoolUsage(value(key), at: now)
         if !use.jobs.contains(job) { use.jobs.append(job) }
         if hasFreedSlot { use.freedAt = now }
         ledger[key] = use.bytes
@@ -137,7 +153,7 @@ extension StoreModel {
 
     /// Records that a timer freed a slot, and returns whether any job may be waiting for it.
     mutating func free(slotIn pool: PoolName) -> Bool {
-        var use = PoolUsage(value(pool.usageKey))
+        var use = PoolUsage(value(pool.usageKey), at: now)
         guard !use.jobs.isEmpty else { return false }
         use.freedAt = now
         ledger[pool.usageKey] = use.bytes
@@ -147,15 +163,21 @@ extension StoreModel {
     /// Refuses the claim of the pending start `trigger` unless its pool allows it to start now.
     ///
     /// It needs a free slot that is not reserved for a start ahead of it, and room under the rate
-    /// limit. A result of `nil` admits the start, and has already counted it against that rate.
-    mutating func poolRefusal(of trigger: Trigger, _ job: JobCursor) -> ClaimOutcome? {
-        guard let pool = job.pool else { return nil }
+    /// limit, against which an admitted start is counted.
+    mutating func admitToPool(_ trigger: Trigger, of job: JobCursor) throws(ClaimRefusal) {
+        guard let pool = job.pool else { return }
+        if let refusal = fullPools[pool.text] { throw refusal }
         var (free, ahead, use) = slots(in: pool, for: job) { rival, priority in
             guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return isOlder(rival, trigger)
         }
-        guard free > 0 else { return .taken(cursor: job.at) }
+        guard free > 0 else {
+            let refusal = ClaimRefusal.fullPool(pool.name, limit: limit(of: pool))
+            // Counting visits every job of the pool, which is too slow to repeat for each of them.
+            if use.jobs.contains(job.uid) { fullPools[pool.text] = refusal }
+            throw refusal
+        }
         if ahead.count >= free, let bytes = value(pool.editKey),
             let edited = Instant(rfc3339: String(decoding: bytes, as: UTF8.self)),
             now.duration(to: edited) < PoolUsage.reservationTime
@@ -164,13 +186,11 @@ extension StoreModel {
             use.freedAt = max(use.freedAt, edited)
         }
         guard free > use.countReservations(ahead, among: free, at: now) else {
-            return .early(clock: now)
+            throw .reservedPool(pool.name, limit: limit(of: pool))
         }
         if var pace = rateLimiter(of: pool) {
             guard pace.available > 0 else {
-                // The node retries after `notBefore - clock`, so this makes it wait for `wait`.
-                let wait = now.duration(to: pace.halfFullAt)
-                return .early(clock: trigger.notBefore - wait)
+                throw .poolRate(pool.name, pace.rate, until: pace.halfFullAt)
             }
             pace.consume(1)
             ledger[pool.limiterKey] = pace.bytes
@@ -178,7 +198,6 @@ extension StoreModel {
         use.lapsed[job.uid.text] = nil
         if use.offered.removeValue(forKey: job.uid.text) != nil { use.served.insert(job.uid.text) }
         ledger[pool.usageKey] = use.bytes
-        return nil
     }
 
     /// The free slots of `pool`, and how many the timers of `job` must keep free for other jobs.
@@ -224,15 +243,12 @@ extension StoreModel {
         for job: JobCursor,
         goesFirst: (Trigger, _ priority: Int) -> Bool
     ) -> (free: Int, ahead: [Trigger], use: PoolUsage) {
-        var use = PoolUsage(value(pool.usageKey))
-        let total = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
-        let limit = total - TimerUsage.count(value(TimerUsage.key(pool)))
+        var use = PoolUsage(value(pool.usageKey), at: now)
         // Request these in the same round trip as the rest.
         require(.ledger(pool.rateKey))
         require(.ledger(pool.editKey))
-        for uid in use.jobs { require(.work(uid)) }
-        let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.pool?.text == pool.text }
-        let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
+        let members = members(of: pool, among: use.jobs, and: job.uid)
+        let free = limit(of: pool) - usedSlots(in: pool, by: members)
         guard free > 0 else { return (free, [], use) }
         use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUsage.lapsePenalty }
         let ahead = dueTriggers(perJob: .max, at: now).filter { rival in
@@ -244,6 +260,37 @@ extension StoreModel {
         use.offered = use.offered.filter { waiting.contains(UID($0.key)) }
         use.served = use.served.filter { waiting.contains(UID($0)) }
         return (free, ahead, use)
+    }
+
+    /// The slots of `pool`, counted as for a claim.
+    mutating func use(of pool: PoolName) -> ClaimDryRun.Pool {
+        let members = members(of: pool, among: PoolUsage(value(pool.usageKey), at: now).jobs)
+        return ClaimDryRun.Pool(
+            limit: limit(of: pool),
+            used: usedSlots(in: pool, by: members),
+            holders: members.filter { jobs[$0]?.cursor.open != 0 }
+        )
+    }
+
+    mutating func limit(of pool: PoolName) -> Int {
+        value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
+    }
+
+    /// Those of the `listed` jobs and the `claimant` that are in `pool`, even if they are deleted.
+    private mutating func members(
+        of pool: PoolName,
+        among listed: [UID],
+        and claimant: UID? = nil
+    ) -> Set<UID> {
+        for uid in listed { require(.work(uid)) }
+        return Set(listed + [claimant].compactMap(\.self)).filter {
+            jobs[$0]?.cursor.pool?.text == pool.text
+        }
+    }
+
+    private mutating func usedSlots(in pool: PoolName, by members: Set<UID>) -> Int {
+        let timers = TimerUsage.count(value(TimerUsage.key(pool)))
+        return members.reduce(timers) { $0 + (jobs[$1]?.cursor.open ?? 0) }
     }
 }
 

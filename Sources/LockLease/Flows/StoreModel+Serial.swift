@@ -73,31 +73,31 @@ extension StoreModel {
             && !ParallelRanges(value(ParallelRanges.key(job.uid))).contains(time)
     }
 
-    /// Whether the pending start must wait because its serial chain is busy with another time.
+    /// The other scheduled time for which the pending start must wait in its serial chain, if any.
     ///
     /// If the chain is free, this stores the list of its jobs, so later calls can load them at
     /// once.
-    mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
-        guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
+    mutating func awaitedChainTime(_ trigger: Trigger, of job: JobCursor) -> Instant? {
+        guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return nil }
         let time = trigger.key.scheduledTime
         var isSerial = job.flow.isSerial
         if trigger.cause == .after {
             let step = step(job.uid, time)
             // If the step has not begun, the trigger is its timeout and starts nothing.
-            guard step.phase == .begun else { return false }
+            guard step.phase == .begun else { return nil }
             isSerial = isSerial || step.isSerial
         } else if trigger.cause.isBackfill {
             isSerial = isSerial || isSerialBackfill(of: job, time)
         } else if case .manual = trigger.cause, trigger.key.attempt > 1 {
             isSerial = isSerial || step(job.uid, time).isSerial
         }
-        guard isSerial else { return false }
+        guard isSerial else { return nil }
         let rival = busyTime(inChainOf: job, besides: time, regularThrough: trigger.notBefore)
-        guard rival == nil else { return true }
+        guard rival == nil else { return rival }
         var writer = ByteWriter()
         writer.put(each: chain(from: job.uid)) { $0.put($1.uid.text) }
         ledger[Self.membersKey(job.uid)] = writer.bytes
-        return false
+        return nil
     }
 
     /// The oldest scheduled time that is running or about to continue in the chain of `first`.

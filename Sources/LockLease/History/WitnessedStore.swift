@@ -54,19 +54,23 @@ package struct WitnessedStore: LeaseStore {
     private func writing<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
+        jobs: () -> [UID] = { [] },
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         ReadRequest.recordWrite()
         try await requireAccepted()
-        return try await monitoring(name, isSlow: isSlow, call)
+        return try await monitoring(name, isSlow: isSlow, jobs: jobs, call)
     }
 
     /// Makes a call, reports it to the monitor, and requires a history check after an outage.
+    ///
+    /// A call that fails for some `jobs` counts as failing until it has succeeded for those.
     private func monitoring<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
         isFlowCall: Bool = false,
         request: RequestID? = nil,
+        jobs: () -> [UID] = { [] },
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         // Calls for chains, shards and pools may use other connections, so track them apart.
@@ -77,11 +81,11 @@ package struct WitnessedStore: LeaseStore {
         do {
             if InjectedFault.isEnabled { try await InjectedFault.check(name) }
             let response = try await call(store)
-            monitor?.end(ticket)
+            monitor?.end(ticket, jobs: jobs)
             return response
         } catch {
             let error = StoreError(converting: error)
-            monitor?.end(ticket, error: error.isStoreFailure ? "\(error)" : nil)
+            monitor?.end(ticket, error: error.isStoreFailure ? "\(error)" : nil, jobs: jobs)
             if error.isConnectivityFailure { witness.requireCheck(request) }
             throw error
         }
@@ -264,7 +268,8 @@ extension WitnessedStore {
         try await requireAccepted()
         let view = witness.view
         let isFlowCall = items.first?.lane.tenant != nil
-        let outcomes = try await monitoring(isFlowCall: isFlowCall, request: id) {
+        let jobs = { items.map(\.job) }
+        let outcomes = try await monitoring(isFlowCall: isFlowCall, request: id, jobs: jobs) {
             try await $0.claim(session, id: id, items: items)
         }
         if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
@@ -312,10 +317,14 @@ extension WitnessedStore {
     }
 
     package func waitingTriggers(
-        in tenant: String?,
+        _ filter: TriggerFilter,
         limit: Int
-    ) async throws(StoreError) -> [Trigger] {
-        try await readingNamed { try await $0.waitingTriggers(in: tenant, limit: limit) }
+    ) async throws(StoreError) -> TriggerPage {
+        try await readingNamed { try await $0.waitingTriggers(filter, limit: limit) }
+    }
+
+    package func dryRunClaims(_ query: ClaimQuery) async throws(StoreError) -> ClaimDryRun {
+        try await reading { try await $0.dryRunClaims(query) }
     }
 
     package var timerLimit: Int? { store.timerLimit }
@@ -325,7 +334,8 @@ extension WitnessedStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
-        try await writing { try await $0.timers(order, posting: writes) }
+        let jobs = { [order.job] }
+        return try await writing(jobs: jobs) { try await $0.timers(order, posting: writes) }
     }
 
     package func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {

@@ -46,7 +46,7 @@ package struct CommitInfo {
             isDeleted: body == nil,
             body: body ?? [],
             digest: Hashing.digest(body ?? []),
-            createdAt: existing?.createdAt ?? at,
+            createdAt: min(existing?.createdAt ?? at, edit.reopening?.start ?? .endOfTime),
             updatedAt: at,
             author: author
         )

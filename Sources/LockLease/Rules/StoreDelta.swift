@@ -26,6 +26,8 @@ package struct StoreDelta: Equatable {
     package let cursors: Changes<UID, JobCursor>
     /// Skips that were added or written anew.
     package let skips: [Skip]
+    /// The ranges in which all skips that end there were removed.
+    package let removedSkips: [Reopening.Removal]
     package let runs: Changes<RunID, StoredRun>
     /// The pending starts.
     package let triggers: Changes<TriggerID, PendingTrigger>
@@ -49,6 +51,7 @@ package struct StoreDelta: Equatable {
         batches = Array(after.batches.dropFirst(before.batches.count))
         cursors = Changes(from: before.jobs, to: after.jobs) { $0.cursor }
         skips = Self.skips(from: before.jobs, to: after.jobs)
+        removedSkips = Array(after.reopened.dropFirst(before.reopened.count))
         runs = Changes(from: before.runs, to: after.runs)
         triggers = Changes(from: before.pending, to: after.pending)
         timers = Changes(from: before.timers, to: after.timers)

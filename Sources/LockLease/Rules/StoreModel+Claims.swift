@@ -27,6 +27,7 @@ extension StoreModel {
         openRuns.reserveCapacity(openRuns.count + items.count)
         var hasKilled = false
         var valueBytes = 0
+        defer { fullPools = [:] }
         let outcomes = items.map { item -> ClaimOutcome in
             claimContext = item.snapshot
             guard item.snapshot != nil else { return decide(item, for: view, &hasKilled) }
@@ -68,18 +69,10 @@ extension StoreModel {
             guard max(to, item.judgedAt ?? to) <= now + tolerance else { return .early(clock: now) }
             var progress = item.catchUp == nil ? nil : catchUpProgress(of: job.uid)
             skips += item.catchUp?.apply(to: &runs, &progress) ?? []
-            let queued = pending.values.count {
-                $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
+            let plan: OverlapPlan
+            do { plan = try admit(runs, of: job, queueLimit: item.queueLimit) } catch {
+                return error.outcome(of: job, due: to, at: now)
             }
-            let plan = OverlapPlan(
-                runs,
-                job: overlapView(job),
-                queued: queued,
-                limit: item.queueLimit
-            )
-            let starts =
-                job.policy.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
-            guard admit(starts, of: job.name.tenant) else { return .overQuota }
             if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid) }
@@ -104,15 +97,47 @@ extension StoreModel {
         for session: SessionView
     ) -> ClaimOutcome {
         let trigger = waiting.trigger
-        guard job.admits(trigger.cause) else { return .disabled }
-        guard trigger.notBefore <= now + tolerance else { return .early(clock: now) }
-        if skipIfTooLate(trigger, of: job) { return .won([]) }
-        if let outcome = outcomeWithoutRun(of: trigger, job, by: session.node.name) {
-            return outcome
+        do {
+            guard try admit(trigger, of: job, by: session.node.name) else { return .won([]) }
+        } catch {
+            if case .cooldown = error, postponeForCooldown(trigger, of: job) { return .won([]) }
+            return error.outcome(of: job, due: trigger.notBefore, at: now)
         }
-        guard admit(1, of: job.name.tenant) else { return .overQuota }
         pending[trigger.id] = nil
         return .won([open(run, trigger.key, trigger.cause, waiting.lineage, for: session)])
+    }
+
+    /// Applies `overlap` to due scheduled `runs`, and counts those that start against the quota.
+    mutating func admit(
+        _ runs: [PlannedRun],
+        of job: JobCursor,
+        queueLimit: Int
+    ) throws(ClaimRefusal) -> OverlapPlan {
+        let queued = pending.values.count {
+            $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
+        }
+        let plan = OverlapPlan(runs, job: overlapView(job), queued: queued, limit: queueLimit)
+        let starts = job.policy.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
+        try admit(starts, of: job.name.tenant)
+        return plan
+    }
+
+    /// Decides whether `node` may have a pending start, and counts it against pool and quota.
+    ///
+    /// - Returns: `false` if the start was used up without a run: it was skipped, divided into
+    ///   shards, or made to wait for upstream jobs.
+    mutating func admit(
+        _ trigger: Trigger,
+        of job: JobCursor,
+        by node: NodeName
+    ) throws(ClaimRefusal) -> Bool {
+        guard job.admits(trigger.cause) else { throw .paused }
+        guard trigger.notBefore <= now + tolerance else { throw .notDue }
+        guard !skipIfTooLate(trigger, of: job), try admitToFlow(trigger, of: job, by: node) else {
+            return false
+        }
+        try admit(1, of: job.name.tenant)
+        return true
     }
 
     /// Returns the current revision of a calendar whose digest differs from that in `item`.
@@ -291,11 +316,9 @@ extension StoreModel {
         return time
     }
 
-    package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
-        let waiting = pending.values.map(\.trigger)
-            .filter { tenant == nil || $0.name.tenant == tenant }
-            .sorted(by: isOlder)
-        return Array(waiting.prefix(max(0, limit)))
+    package func waitingTriggers(_ filter: TriggerFilter, limit: Int) -> TriggerPage {
+        let waiting = pending.values.map(\.trigger).filter(filter.matches).sorted(by: isOlder)
+        return TriggerPage(waiting, limit: limit)
     }
 
     /// Removes and returns a pending start; for a shard, no further shards are queued either.

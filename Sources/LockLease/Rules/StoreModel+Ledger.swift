@@ -36,12 +36,11 @@ extension StoreModel {
     }
 
     /// Counts `count` more runs against the quota of `tenant`, unless they would exceed it.
-    mutating func admit(_ count: Int, of tenant: String) -> Bool {
-        guard count > 0, let remaining = remainingQuota(of: tenant) else { return true }
-        guard count <= remaining else { return false }
+    mutating func admit(_ count: Int, of tenant: String) throws(ClaimRefusal) {
+        guard count > 0, let (remaining, refusal) = remainingQuota(of: tenant) else { return }
+        guard count <= remaining else { throw refusal }
         countStarts(count, of: tenant)
         runningByTenant[tenant]? += count
-        return true
     }
 
     /// Counts `count` starts against the hourly quota of `tenant`.
@@ -57,15 +56,18 @@ extension StoreModel {
             : ledger[RunQuota.key(tenant)].flatMap { bytes in ifValid { try RunQuota(bytes) } }
     }
 
-    /// Returns how many more runs `tenant` may start, or `nil` if it has no quota.
-    mutating func remainingQuota(of tenant: String) -> Int? {
+    /// How many more runs `tenant` may start, and the quota that refuses more; `nil` without one.
+    mutating func remainingQuota(of tenant: String) -> (count: Int, refusal: ClaimRefusal)? {
         guard let quota = runQuota(of: tenant) else { return nil }
         let others =
             runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
         let running = others + TimerUsage.count(ledger[TimerUsage.key(tenant: tenant)])
         facts?.consult(.ledger(StartWindow.key(tenant)))
         let starts = StartWindow(ledger[StartWindow.key(tenant)], at: now).count
-        return min((quota.running ?? .max) - running, (quota.starts ?? .max) - starts)
+        let (runLimit, startLimit) = (quota.running ?? .max, quota.starts ?? .max)
+        return runLimit - running <= startLimit - starts
+            ? (runLimit - running, .runningQuota(limit: runLimit))
+            : (startLimit - starts, .startsQuota(limit: startLimit))
     }
 
     /// The tenants of the jobs that are loaded into this model.

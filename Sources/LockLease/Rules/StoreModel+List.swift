@@ -54,6 +54,7 @@ extension StoreModel {
             } else {
                 affectsTriggers =
                     putJob(edit, records[index], replacing: previous[index]) || affectsTriggers
+                if let plan = edit.reopening { reopen(records[index].uid, as: plan) }
             }
         }
         objects.merge(staged) { $1 }

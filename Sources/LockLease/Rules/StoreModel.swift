@@ -93,6 +93,10 @@ package struct StoreModel {
     var now = Instant.epoch
     /// What the node sent with the claim item that is being decided.
     var claimContext: ClaimContext?
+    /// The pools that the current claim or dry run has found full, by ``PoolName/text``.
+    var fullPools: [String: ClaimRefusal] = [:]
+    /// The ranges whose skips this model's commits have removed, for a back end to remove too.
+    var reopened: [Reopening.Removal] = []
     package var requests: [RequestID: RequestOutcome] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 

@@ -37,17 +37,23 @@ struct TimerAdmission {
     /// The ledger keys under which the admitted timers were counted.
     var usageKeys: [String] = []
     /// The limit that blocks the remaining timers; `retry` is when to ask again.
-    var blocker: TimerOutcome.Blocker?
+    var refusal: ClaimRefusal?
     var retry: Instant?
 
-    fileprivate mutating func limit(
-        to available: Int,
-        by blocker: TimerOutcome.Blocker,
-        until: Instant
-    ) {
+    /// ``refusal`` as a node needs to know it.
+    var blocker: TimerOutcome.Blocker? {
+        switch refusal {
+        case nil: nil
+        case .fullPool, .reservedPool: .pool
+        case .poolRate: .rate
+        default: .quota
+        }
+    }
+
+    fileprivate mutating func limit(to available: Int, by refusal: ClaimRefusal, until: Instant) {
         guard available < count else { return }
         count = max(0, available)
-        self.blocker = blocker
+        self.refusal = refusal
         retry = until
     }
 }
@@ -66,16 +72,19 @@ extension StoreModel {
         var admission = TimerAdmission(count: wanted)
         guard wanted > 0 else { return admission }
         let tenant = job.name.tenant
-        if let available = remainingQuota(of: tenant) {
-            let key = TimerUsage.key(tenant: tenant)
-            let share = runQuota(of: tenant)?.running.map(TimerUsage.share) ?? .max
-            let own = share - TimerUsage.count(value(key))
+        if let (available, refusal) = remainingQuota(of: tenant) {
+            let (key, nextPoll) = (TimerUsage.key(tenant: tenant), now + Self.quotaPollInterval)
+            let used = TimerUsage.count(value(key))
             admission.usageKeys.append(key)
-            admission.limit(
-                to: min(available, own),
-                by: .quota,
-                until: now + Self.quotaPollInterval
-            )
+            if let limit = runQuota(of: tenant)?.running {
+                let share = TimerUsage.share(of: limit)
+                admission.limit(
+                    to: share - used,
+                    by: .timerShare(share, limit: limit),
+                    until: nextPoll
+                )
+            }
+            admission.limit(to: available, by: refusal, until: nextPoll)
         }
         if let pool = job.pool {
             admission.usageKeys.append(TimerUsage.key(pool))
@@ -83,13 +92,20 @@ extension StoreModel {
             let starts = limiter?.available ?? .max
             let (free, reserved) = poolCapacity(forTimersOf: job, in: pool, starts: starts, &call)
             let nextPoll = now + Self.poolPollInterval
-            admission.limit(to: free - reserved, by: .pool, until: nextPoll)
+            let size = limit(of: pool)
+            admission.limit(
+                to: free - reserved,
+                by: free > 0
+                    ? .reservedPool(pool.name, limit: size) : .fullPool(pool.name, limit: size),
+                until: nextPoll
+            )
             if var limiter {
                 let available = max(0, limiter.available - reserved)
                 limiter.consume(min(available, admission.count))
                 // The bucket may be full, with all its tokens reserved for other jobs.
                 let retry = limiter.halfFullAt > now ? limiter.halfFullAt : nextPoll
-                admission.limit(to: available, by: .rate, until: retry)
+                let refusal = ClaimRefusal.poolRate(pool.name, limiter.rate, until: retry)
+                admission.limit(to: available, by: refusal, until: retry)
                 if admission.count > 0 { ledger[pool.limiterKey] = limiter.bytes }
             }
         }

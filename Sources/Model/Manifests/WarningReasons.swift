@@ -15,11 +15,18 @@ package final class WarningReasons: Catalogue {
         output of uuidgen
         """
     )
+    package let decidedAhead = Sentence<Instant, String>(
+        "decided-ahead",
+        """
+        the job's times are decided until {until}, because a clock was ahead then or is behind now; \
+        if the clock is right, run rota job reopen {job}
+        """
+    )
     package let pingNotWatched = PlainSentence(
         "ping-not-watched",
         """
-        ping: this job raises no alert until its first ping has arrived; send one from the host \
-        that does the work
+        ping: this job has never been pinged, and is reported as overdue once its first ping is \
+        late; send one from the host that does the work
         """
     )
     package let pingUUIDIsUID = PlainSentence(

@@ -13,6 +13,8 @@ package struct Job: Hashable, Sendable {
     /// ``JobSpec/eraLimit``; the oldest are dropped, except for a pending ``JitterChange``.
     package var eras: [Era]
     package var links = JobLinks()
+    /// Future times that were run or skipped while a clock was ahead, and must not start again.
+    package var decidedAhead: [TimeRange] = []
     /// The name of the group of manifests with which `rota apply` manages this job, if any.
     package var applySet: String?
 

@@ -50,12 +50,12 @@ struct NodeAPI: Sendable {
     private var memberRoutes: [Route] {
         [
             MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
-            node.doctor.route { await node.checkResults() },
             .storingLogs(at: "/v1/copies/{id}") { try await storeCopy($0) },
             .storingLogs(at: "/v1/copies") { try await storeWholeCopies($0) },
             node.restoredLogs.route,
             DeliveryRelay(node: node).route,
-        ] + node.holder.routes + readRoutes(at: "/v1/member/runs") { _ in node.logs }
+        ] + node.doctor.routes { await node.checkResults() } + node.holder.routes
+            + readRoutes(at: "/v1/member/runs") { _ in node.logs }
             + readRoutes(at: "/v1/copies") { try await node.reader(ofCopy: $0) }
     }
 

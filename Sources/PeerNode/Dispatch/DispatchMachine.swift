@@ -352,6 +352,7 @@ package struct DispatchMachine: Sendable {
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
+            item.exclude(job.decidedAhead)
             if case .all(let limit) = job.spec.misfire { item.queueLimit = limit }
             if job.hasFlow || late.contains(item.job) {
                 item.snapshot = scheduler.claimContext(

@@ -289,6 +289,12 @@ struct DeltaWriter {
         """
 
     private mutating func putSkips() {
+        for gone in delta.removedSkips {
+            add(
+                "DELETE FROM skip WHERE uid=$1 AND through>$2 AND through<=$3",
+                [.text(gone.job), .instant(gone.times.after), .instant(gone.times.through)]
+            )
+        }
         if !delta.skips.isEmpty { add(Self.putSkip, "new_skip", delta.skips.map(\.row)) }
     }
 

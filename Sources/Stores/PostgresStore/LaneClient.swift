@@ -279,26 +279,64 @@ final class LaneClient {
         shared.suspend(reason)
     }
 
-    /// Describes the client with the oldest open transaction in this database.
+    /// Describes who keeps a lock on the store's tables, as far as `pg_locks` proves it.
+    ///
+    /// The call that was blocked waits no longer, so the server cannot name its blocker. But a
+    /// holder that others wait for, or else the only one, is the cause unless it waits itself.
     private func describeLockHolder() -> String? {
         let sql = """
-            SELECT pid, application_name, coalesce(host(client_addr), 'this host'), state,
-            floor(extract(epoch FROM clock_timestamp() - xact_start) * 1000)::int8
-            FROM pg_stat_activity
-            WHERE datname = current_database() AND pid <> pg_backend_pid()
-            AND xact_start < clock_timestamp() - $1 * interval '1 ms' AND state IS NOT NULL
-            AND backend_type = 'client backend' ORDER BY xact_start LIMIT 1
+            SELECT virtualtransaction, coalesce(held.pid, 0)::int8, EXISTS(
+                SELECT FROM pg_locks AS waiter
+                WHERE NOT waiter.granted AND held.pid = ANY(pg_blocking_pids(waiter.pid)))
+            FROM pg_locks AS held LEFT JOIN pg_class ON pg_class.oid = relation
+            WHERE granted AND held.pid IS DISTINCT FROM pg_backend_pid()
+            AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+            AND (relnamespace::int8 = $1 AND mode <> 'AccessShareLock'
+                OR locktype = 'advisory' AND classid::int8 = $1)
+            AND coalesce(cardinality(pg_blocking_pids(held.pid)), 0) = 0
             """
-        let query = Step(sql, [.integer(settings.lockTimeout.milliseconds)])
+        func holders() -> [(transaction: String?, process: Int64, isAwaited: Bool)] {
+            let rows = ifAvailable { try roundTrip([Step(sql, [.integer(lockSpace)])])[0] }
+            return rows?.map { ($0.text(0), $0.integer(1) ?? 0, $0.flag(2) == true) } ?? []
+        }
         callDeadline = deadline()
-        guard let row = ifAvailable({ try roundTrip([query]).first?.first }),
-            let process = row.integer(0), let name = row.text(1), let host = row.text(2),
-            let state = row.text(3), let age = row.integer(4)
-        else { return nil }
-        return """
-            store locked by \(name.isEmpty ? "another program" : name) on \(host) for \(age) ms \
-            (server process \(process), \(state)): resume or terminate it
+        let before = holders()
+        guard !before.isEmpty else { return nil }
+        // The server hides the age of other users' transactions, so see which of them last.
+        pause(100)
+        let lasting = holders().filter { one in
+            before.contains { $0.transaction == one.transaction }
+        }
+        let awaited = lasting.filter(\.isAwaited)
+        let processes = Set((awaited.isEmpty ? lasting : awaited).map(\.process)).sorted()
+        guard !processes.isEmpty else { return nil }
+        return "store locked by "
+            + processes.prefix(3).map(describe(process:)).joined(separator: ", or by ")
+    }
+
+    /// Says who has the transaction of the server process `process`, and what would end it.
+    func describe(process: Int64) -> String {
+        guard process != 0 else { return "a prepared transaction: see pg_prepared_xacts" }
+        let sql = """
+            SELECT application_name, usename::text, coalesce(host(client_addr), 'this host'), state,
+                wait_event
+            FROM pg_stat_activity WHERE pid = $1::int8
             """
+        guard let row = ifAvailable({ try roundTrip([Step(sql, [.integer(process)])])[0].first })
+        else { return "server process \(process)" }
+        let name = row.text(0)?.nonEmpty ?? "another program"
+        // The server shows only the names of other users' sessions.
+        guard let state = row.text(3) else {
+            return """
+                \(name) of the database user \(row.text(1) ?? "") (server process \(process)): \
+                have that user end the transaction
+                """
+        }
+        let who = "\(name) on \(row.text(2) ?? "") (server process \(process), \(state))"
+        if row.text(4) == "SyncRep" {
+            return "\(who), whose commit waits for a synchronous standby: reconnect the standby"
+        }
+        return state.hasPrefix("idle") ? "\(who): resume or terminate it" : who
     }
 }
 

@@ -110,7 +110,7 @@ extension PostgresLeaseStore {
         cache.limitedTenants.formUnion(limited)
         guard !limited.isEmpty else { return }
         guard lockMode == .locking else { throw QueryFailure.conflict(.concurrentCommit) }
-        try lockQuotas(of: limited, &slice)
+        try loadQuotas(of: limited, &slice)
     }
 
     /// Loads the waiting triggers and open runs that the jobs' overlap policies depend on.

@@ -31,10 +31,8 @@ extension PostgresLeaseStore {
                 since.duration(to: SystemClock.monotonic) >= settings.callTimeout * 2
             else { return [] }
             throw .unavailable(
-                """
-                cannot read run events: PostgreSQL process \(writer.process) has not committed \
-                earlier ones. If this persists, end it with pg_terminate_backend
-                """
+                "cannot read run events, because earlier ones are not committed by "
+                    + client.describe(process: writer.process)
             )
         }
         guard end.epoch == position.epoch else { return nil }

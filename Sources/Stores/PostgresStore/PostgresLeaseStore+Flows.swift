@@ -37,13 +37,37 @@ extension PostgresLeaseStore {
         }
     }
 
+    package func dryRunClaims(_ query: ClaimQuery) throws(StoreError) -> ClaimDryRun {
+        try client.withStoreErrors {
+            try client.prepare(until: client.deadline())
+            defer { client.rollBack() }
+            let first = ClaimQuery.firstStarts(where: "uid=ANY($1)")
+            let jobs: [Parameter] = [.texts(query.jobs.sorted())]
+            var slice = try loadSlice([
+                .plain(.beginReading), clockRead, .jobs(where: "uid=ANY($1)", jobs, .optimistic),
+                .triggers(where: first, jobs),
+            ])
+            try loadQuotas(of: slice.model.tenants.sorted(), locking: false, &slice)
+            while true {
+                var trial = slice.model
+                let result = trial.dryRunClaims(query, at: slice.now)
+                guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
+                try load(missing, startsWhere: first, into: &slice)
+            }
+        }
+    }
+
     /// Adds `facts`, the data that a decision turned out to lack, to the data already read; the
-    /// caller holds ``flowLocks(of:)``.
-    func load(_ facts: Set<FlowDataKey>, into slice: inout Slice) throws {
+    /// caller holds ``flowLocks(of:)``, or reads a snapshot.
+    func load(
+        _ facts: Set<FlowDataKey>,
+        startsWhere isOfJobs: String = "uid=ANY($1)",
+        into slice: inout Slice
+    ) throws {
         let reads: [SliceRead] = [
             .ledger(facts.ledgerKeys),
             .jobs(where: "uid=ANY($1)", [.texts(facts.jobs(besides: slice.model))], .optimistic),
-            .triggers(where: "uid=ANY($1)", [.texts(facts.jobsWithWork)]),
+            .triggers(where: isOfJobs, [.texts(facts.jobsWithWork)]),
             .openRuns(where: "uid=ANY($1)", [.texts(facts.jobsWithWork)]),
         ]
         let pastRuns: [SliceRead] = facts.historyKeys.map {

@@ -39,16 +39,17 @@ extension PostgresLeaseStore {
         try extend(&slice, with: [.plain(lock), .ledger(writes.loadedKeys), clockRead])
     }
 
-    /// Locks the quotas of `tenants` to serialize their claims, and reads their usage.
+    /// Reads the quotas of `tenants` and their usage; `locking` them serializes their claims.
     ///
     /// Runs may end concurrently, which only frees more capacity.
-    func lockQuotas(of tenants: [String], _ slice: inout Slice) throws {
+    func loadQuotas(of tenants: [String], locking: Bool = true, _ slice: inout Slice) throws {
         let running = """
             SELECT wanted, (SELECT count(*) FROM open_run WHERE tenant=wanted)
             FROM unnest($1::text[]) AS wanted
+            WHERE EXISTS(SELECT 1 FROM ledger WHERE key='\(RunQuota.prefix)' || wanted)
             """
         let reads: [SliceRead] = [
-            .ledger(tenants.map(RunQuota.key), locking: true),
+            .ledger(tenants.map(RunQuota.key), locking: locking),
             .ledger(tenants.flatMap(RunQuota.useKeys)),
             .plain(Step(running, [.texts(tenants)])),
         ]

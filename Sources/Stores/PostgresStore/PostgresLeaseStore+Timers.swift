@@ -167,7 +167,7 @@ extension PostgresLeaseStore {
         }
         jobsWithLargeTimers.formUnion(large)
         if orders.count > 1, !large.isEmpty { throw TimerOrder.needsSplitting }
-        if session != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice) }
+        if session != nil, !limited.isEmpty { try loadQuotas(of: limited, &slice) }
         return slice
     }
 

@@ -93,21 +93,27 @@ extension PostgresLeaseStore {
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
-        try client.read(
-            SliceQuery.triggers(where: "uid=$1 ORDER BY instant, id LIMIT $2"),
-            [.text(job), .integer(Int64(settings.rowLimit))]
-        ).all("a trigger") { $0.pending().trigger }
+        try client.read(SliceQuery.triggers(where: "uid=$1 ORDER BY instant, id"), [.text(job)])
+            .all("a trigger") { $0.pending().trigger }
     }
 
     package func waitingTriggers(
-        in tenant: String?,
+        _ filter: TriggerFilter,
         limit: Int
-    ) throws(StoreError) -> [Trigger] {
-        let condition = tenant == nil ? "true" : "tenant=$2"
-        return try client.read(
+    ) throws(StoreError) -> TriggerPage {
+        let (condition, values): (String, [Parameter]) =
+            switch filter {
+            case .tenant(nil): ("true", [])
+            case .tenant(let tenant?): ("tenant=$2", [.text(tenant)])
+            case .id(let id): ("id=$2", [.integer(id.rawValue)])
+            case .repetitions(let jobs):
+                ("\(TriggerFilter.isRepetition) AND uid=ANY($2)", [.texts(jobs)])
+            }
+        let found = try client.read(
             SliceQuery.triggers(where: "\(condition) ORDER BY not_before, id LIMIT $1"),
-            [.integer(bounded(limit))] + (tenant.map { [.text($0)] } ?? [])
+            [.integer(bounded(limit) + 1)] + values
         ).all("a trigger") { $0.pending().trigger }
+        return TriggerPage(found, limit: Int(bounded(limit)))
     }
 
     package func cancel(

@@ -25,6 +25,25 @@ extension SQLiteLeaseStore {
         }
     }
 
+    package func dryRunClaims(_ query: ClaimQuery) throws(StoreError) -> ClaimDryRun {
+        try read { file in
+            var model = StoreModel.slice(tolerance: settings.tolerance, requestMemory: .zero)
+            let first = ClaimQuery.firstStarts(where: "uid=?")
+            for job in query.jobs {
+                try file.load(job: job, into: &model)
+                try file.loadTriggers(where: first, [.text(job.text)], into: &model)
+            }
+            try file.loadQuotas(into: &model)
+            let now = settings.clock()
+            while true {
+                var trial = model
+                let result = trial.dryRunClaims(query, at: now)
+                guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
+                try file.load(missing, startsWhere: first, into: &model)
+            }
+        }
+    }
+
     /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
         try read { file in

@@ -16,11 +16,15 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     /// Loads `facts`, the data that a decision turned out to lack, so that it can be retried.
-    func load(_ facts: Set<FlowDataKey>, into model: inout StoreModel) throws {
+    func load(
+        _ facts: Set<FlowDataKey>,
+        startsWhere isOfJob: String = "uid=?",
+        into model: inout StoreModel
+    ) throws {
         for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
         for job in facts.jobs(besides: model) { try load(job: job, into: &model) }
         for job in facts.jobsWithWork {
-            try loadTriggers(where: "uid=?", [.text(job.text)], into: &model)
+            try loadTriggers(where: isOfJob, [.text(job.text)], into: &model)
             guard model.jobs[job]?.cursor.open != 0 else { continue }
             try loadRuns(
                 where:

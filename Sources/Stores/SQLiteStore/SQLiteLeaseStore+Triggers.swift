@@ -45,20 +45,29 @@ extension SQLiteLeaseStore {
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
-        try file().triggers(
-            where: "uid=? ORDER BY instant, id LIMIT \(settings.rowLimit)",
-            [.text(job.text)]
-        ).map(\.trigger)
+        try file().triggers(where: "uid=? ORDER BY instant, id", [.text(job.text)]).map(\.trigger)
     }
 
     package func waitingTriggers(
-        in tenant: String?,
+        _ filter: TriggerFilter,
         limit: Int
-    ) throws(StoreError) -> [Trigger] {
-        try file().triggers(
-            where: "\(tenant == nil ? "1" : "tenant=?") ORDER BY not_before, id LIMIT ?",
-            (tenant.map { [.text($0)] } ?? []) + [.integer(bounded(limit))]
-        ).map(\.trigger)
+    ) throws(StoreError) -> TriggerPage {
+        let (condition, values): (String, [SQLValue]) =
+            switch filter {
+            case .tenant(nil): ("1", [])
+            case .tenant(let tenant?): ("tenant=?", [.text(tenant)])
+            case .id(let id): ("id=?", [.integer(id.rawValue)])
+            case .repetitions(let jobs):
+                (
+                    "\(TriggerFilter.isRepetition) AND instr(?, ' ' || uid || ' ')>0",
+                    [.text(" \(jobs.map(\.text).joined(separator: " ")) ")]
+                )
+            }
+        let found = try file().triggers(
+            where: "\(condition) ORDER BY not_before, id LIMIT ?",
+            values + [.integer(bounded(limit) + 1)]
+        )
+        return TriggerPage(found.map(\.trigger), limit: bounded(limit))
     }
 
     package func cancel(

@@ -94,6 +94,12 @@ extension StoreFile {
             try run("DELETE FROM pending WHERE id=?", [.integer(id.rawValue)])
         }
         for entry in delta.triggers.put { try put(entry.value) }
+        for gone in delta.removedSkips {
+            try run(
+                "DELETE FROM skip WHERE uid=? AND through>? AND through<=?",
+                [.text(gone.job.text), .instant(gone.times.after), .instant(gone.times.through)]
+            )
+        }
         for entry in delta.skips { try put(entry.skip, of: entry.job) }
         try putTimers(delta, from: before)
         try put(delta.events, at: now)

@@ -68,9 +68,10 @@ extension PartialStore {
     }
     func waitingTriggers(of _: UID) async throws(StoreError) -> [Trigger] { throw nothing }
     func waitingTriggers(
-        in _: String?,
+        _: TriggerFilter,
         limit _: Int
-    ) async throws(StoreError) -> [Trigger] { throw nothing }
+    ) async throws(StoreError) -> TriggerPage { throw nothing }
+    func dryRunClaims(_: ClaimQuery) async throws(StoreError) -> ClaimDryRun { throw nothing }
     func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]

@@ -3,6 +3,7 @@ import LockLease
 import Manifests
 import Messages
 import Testing
+import Verdicts
 import Vocabulary
 
 @testable import Notifier
@@ -340,15 +341,20 @@ import Vocabulary
                     notBefore: NotifierFixture.beginning
                 )
             }
-            var seen = JobSnapshot(
-                run.name,
+            var store = ClaimDryRun.Job(cursor: now, isRunning: true)
+            store.starts = starts.map { .init($0, refusal: .overlap) }
+            let nodes = NodeFacts(fixture.members)
+            let waits = JobWaits(
+                of: run.name,
                 uid: run.key.job,
                 job,
-                unclaimed: nil,
-                starts: starts,
+                store: store,
+                nodes: nodes,
                 at: now
             )
-            seen.checkPlacement(among: fixture.members)
+            var seen = JobSnapshot(run.name, uid: run.key.job, job, at: now)
+            seen.record(waits.placement, among: fixture.members)
+            seen.record(waits)
             var snapshot = ScanSnapshot()
             snapshot.jobs = [seen]
             return snapshot

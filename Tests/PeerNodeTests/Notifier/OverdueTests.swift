@@ -2,9 +2,11 @@
 
 import API
 import Gossip
+import LockLease
 import Messages
 import Operations
 import Testing
+import Verdicts
 import Vocabulary
 
 @testable import Notifier
@@ -161,14 +163,26 @@ import Vocabulary
             (.shard(on: NodeName("n1")), true, true, true), (.shard(on: nil), false, false, false),
         ]
         for row in table {
-            var start = DueStart(run.key, row.cause, of: run.name, NotifierFixture.job)
-            start.isJobRunning = row.isRunning
+            let start = Trigger(
+                id: TriggerID(1),
+                key: run.key,
+                name: run.name,
+                cause: row.cause,
+                notBefore: fixture.now
+            )
+            var store = ClaimDryRun.Job(cursor: fixture.now, isRunning: row.isRunning)
+            store.starts = [.init(start, refusal: nil)]
             var node = fixture.members[0]
             node.load = MemberLoad(running: 1, slots: row.hasFreeSlot ? 2 : 1)
-            #expect(
-                start.obligation(among: [node], by: fixture.now).isExcused == row.isExcused,
-                "\(row)"
+            let waits = JobWaits(
+                of: run.name,
+                uid: run.key.job,
+                Job(spec: NotifierFixture.job),
+                store: store,
+                nodes: NodeFacts([node]),
+                at: fixture.now
             )
+            #expect(waits.diagnosis(of: .start(start)).isExpected == row.isExcused, "\(row)")
         }
     }
 

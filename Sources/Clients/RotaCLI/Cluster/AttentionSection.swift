@@ -9,23 +9,67 @@ internal import Vocabulary
 struct AttentionSection: CommandHandler {
     let session: Session
 
+    /// The number of jobs from which on those with one known cause share a line.
+    private static let foldCount = 3
+
     /// Prints the problems of one job, if it has any.
     func print(ofJob job: String) async {
+        guard let found = await problems(ofJob: job), !found.items.isEmpty else { return }
+        print(found.items, lastLines: found.lastLines, ofAllTenants: false)
+    }
+
+    /// The open problems of `job` and of its app; `nil` if they cannot be read.
+    func problems(ofJob job: String) async -> AttentionListView? {
         let query = modified(AttentionQuery()) { $0.job = job }
         do throws(Failure) {
-            let found = try await api.get(Endpoints.attention(query: query)).content
-            guard !found.items.isEmpty else { return }
-            print(found.items, lastLines: found.lastLines, ofAllTenants: false)
+            return try await api.get(Endpoints.attention(query: query)).content
         } catch {
             // An app's token may read its jobs, but no problems.
-            guard error.code != .notAllowed else { return }
+            guard error.code != .notAllowed else { return nil }
             session.warn("The job's problems could not be read: \(error.why ?? error.what)")
+            return nil
+        }
+    }
+
+    /// The lines with which `rota why` begins: each problem of `job`, and its next step.
+    func lines(of problems: [AttentionView], job: String) -> [String] {
+        problems.flatMap { item in
+            let notes = annotations(of: item).joined(separator: "; ")
+            let problem =
+                "problem   " + item.summaryWithoutHint + (notes.isEmpty ? "" : " (\(notes))")
+            let step = item.hint.inTenant(given.text(GlobalOption.tenant))
+            return item.hint == "rota why \(job)" ? [problem] : [problem, "fix       " + step]
         }
     }
 
     func print(_ items: [AttentionView], lastLines: [RunID: String], ofAllTenants: Bool) {
         session.print("\n" + styler.apply(.bold, "NEEDS ATTENTION") + "\n")
-        session.printWrapped(text(of: items, lastLines, ofAllTenants), indent: 6)
+        session.printWrapped(text(of: Self.folding(items), lastLines, ofAllTenants), indent: 6)
+    }
+
+    /// Replaces the problems of a tenant's jobs that have one known cause by a single item.
+    private static func folding(_ items: [AttentionView]) -> [AttentionView] {
+        func key(_ item: AttentionView) -> [String?]? {
+            // A job's problem has an upstream job's as its cause only within one chain.
+            guard !item.job.isEmpty, item.silence == nil, item.cause?.known?.isOfJob == false else {
+                return nil
+            }
+            return [item.tenant, item.cause?.text, item.kind.text]
+        }
+        let groups = Dictionary(grouping: items, by: key)
+        return items.compactMap { item in
+            guard let group = key(item).flatMap({ groups[$0] }), group.count >= foldCount else {
+                return item
+            }
+            guard group[0].job == item.job else { return nil }
+            let more = group.count > 10 ? " and \(group.count - 10) more" : ""
+            let names = group.prefix(10).map(\.job).joined(separator: ", ") + more
+            var folded = AttentionView()
+            (folded.tenant, folded.hint) = (item.tenant, "rota incident list")
+            folded.summary =
+                "\(group.count) jobs were affected by \(item.cause?.text ?? ""): \(names)"
+            return folded
+        }
     }
 
     /// Formats each open problem with its suggested command and its run's last log line.
@@ -43,9 +87,7 @@ struct AttentionSection: CommandHandler {
         return zip(names, items).map { name, item in
             let annotations = annotations(of: item).joined(separator: "; ").sanitized
             let other = isOfAllTenants ? item.tenant : given.text(GlobalOption.tenant)
-            var summary = item.summary.sanitized
-            let repeatedHint = "; see \(item.hint)"
-            if summary.hasSuffix(repeatedHint) { summary.removeLast(repeatedHint.count) }
+            let summary = item.summaryWithoutHint.sanitized
             let hint = item.hint.sanitized.inTenant(other)
             let end =
                 item.run.flatMap { lastLines[$0] }.map {
@@ -72,6 +114,13 @@ struct AttentionSection: CommandHandler {
                 $0.incident == nil ? "silenced by \($0.author)" : "acknowledged by \($0.author)"
             },
         ].compactMap(\.self)
+    }
+}
+
+extension AttentionView {
+    fileprivate var summaryWithoutHint: String {
+        let repeated = "; see \(hint)"
+        return summary.hasSuffix(repeated) ? String(summary.dropLast(repeated.count)) : summary
     }
 }
 

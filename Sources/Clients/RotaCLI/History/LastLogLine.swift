@@ -28,6 +28,27 @@ struct LastLogLine: CommandHandler {
             let text = line.content.text.withoutColours.truncated(to: Self.shownBytes).sanitized
             return session.printWrapped("log ends  \(text)\n", indent: 10)
         }
+        guard body != nil, let note = await emptyLogNote(of: failed) else { return }
+        session.printWrapped("log       \(note)\n", indent: 10)
+    }
+
+    /// Says that the command of a failed run has printed nothing, and where it has run.
+    func emptyLogNote(of run: RunView) async -> String? {
+        guard run.exit != nil, run.state.known.map(RunState.failures.contains) == true,
+            let job = await ifAvailable({ try await session.job(run.job) }),
+            case .shell(let task) = job.spec.read().task
+        else { return nil }
+        let command: String? =
+            switch task.form {
+            case .line(let line): line
+            case .program(let words): words.map(\.shellQuoted).joined(separator: " ")
+            case .script: nil
+            }
+        let what =
+            command.map { "the command \($0.truncated(to: Self.shownBytes).quoted)" }
+            ?? "the script"
+        return "is empty: \(what) printed nothing on \(run.node), or sent its output elsewhere"
+            .sanitized
     }
 }
 

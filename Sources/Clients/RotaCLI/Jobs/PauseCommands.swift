@@ -6,7 +6,7 @@ internal import CronEval
 internal import Manifests
 internal import Vocabulary
 
-/// The commands `job pause` and `job resume`.
+/// The commands `job pause`, `job resume` and `job reopen`.
 ///
 /// Pausing a job interrupts its chain, the jobs that run after one another for a scheduled time. A
 /// serial chain processes only one scheduled time at once.
@@ -118,6 +118,14 @@ struct PauseCommands: CommandHandler {
         }
         for job in jobs where !job.status.skippedByPause.isEmpty {
             try await offerToContinue(job, isContinuing: isContinuing)
+        }
+    }
+
+    func reopen() async throws(Failure) {
+        let request = { Endpoints.reopenJob($0) }
+        _ = try await changeEach(by: request) { job in
+            let next = job.status.next.map { "; it runs next at \(times.absolute($0))" } ?? ""
+            return "follows the clock" + next
         }
     }
 

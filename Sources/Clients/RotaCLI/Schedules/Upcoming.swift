@@ -59,18 +59,41 @@ struct Upcoming: CommandHandler {
         let comparer = RunDiffCommand(session: session)
         let titles = ["job/\(name)"]
         let isText = format.text(of: verdict.value, as: titles) == nil
+        let section = AttentionSection(session: session)
+        let isAboutNow = query.at == nil && !verdict.isDeleted
+        let problems = isAboutNow ? await section.problems(ofJob: name)?.items ?? [] : []
         // The verdict is printed first, since the comparison may have to wait for a node.
         if isText {
-            let lines = verdict.lines.map { times.localized($0.sanitized) + "\n" }
-            session.printWrapped(lines.joined(), indent: 10)
-            await LastLogLine(session: session).print(ofFailureIn: verdict.runs)
-            if query.at == nil, !verdict.isDeleted {
+            func print(_ lines: [String]) {
+                session.printWrapped(
+                    lines.map { times.localized($0.sanitized) + "\n" }.joined(),
+                    indent: 10
+                )
+            }
+            let (opening, log) = (
+                section.lines(of: problems, job: name), LastLogLine(session: session)
+            )
+            print(opening)
+            let failed = problems.compactMap(\.lastRun).last
+            await log.print(ofFailureIn: [failed].compactMap(\.self))
+            print(
+                verdict.lines.filter { line in
+                    !opening.contains { $0.hasPrefix("fix ") && line.hasPrefix($0) }
+                }
+            )
+            if verdict.runs.unresolvedFailure?.id != failed?.id {
+                await log.print(ofFailureIn: verdict.runs)
+            }
+            if isAboutNow {
                 let history = ScheduledTimes(session: session)
                 await history.printEarlierProblem(of: name, before: verdict.at)
             }
         }
         let diff = await comparer.comparison(ofFailureIn: verdict.runs)
-        let document = diff.map { verdict.value.with(["comparison": $0.value]) } ?? verdict.value
+        var document = diff.map { verdict.value.with(["comparison": $0.value]) } ?? verdict.value
+        if !problems.isEmpty {
+            document = document.with(["problems": .array(problems.map(\.value))])
+        }
         if !session.printDocument(document, as: titles), let diff {
             session.print(comparer.summary(of: diff.content))
         }

@@ -146,6 +146,15 @@ extension RotaTable {
             ]
         ).handled(by: PauseCommands.resume),
         Command(
+            "job reopen",
+            "Let jobs run again after a clock was ahead",
+            details: "Reopens the future times that were skipped while a clock was ahead. A time "
+                + "that has run is not repeated. Check first that the clock is right now.",
+            arguments: [someJobs],
+            options: jobSelectors,
+            examples: ["rota job reopen '*'": "Jobs that are not affected stay as they are."]
+        ).handled(by: PauseCommands.reopen),
+        Command(
             "job cancel",
             "Cancel pending starts",
             details:

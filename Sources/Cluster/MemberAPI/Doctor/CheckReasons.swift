@@ -296,17 +296,17 @@ package final class CheckReasons: Catalogue {
         "check-proxy",
         "check the proxy, and its URL in proxy, proxy-file or the environment"
     )
-    package let openAddress = Sentence<String>(
-        "check-open-address",
-        "in the firewall, open {address}, UDP and TCP"
-    )
     package let unreachable = Sentence<NodeName, String>(
         "check-unreached",
         "{member} does not respond: {error}"
     )
-    package let openPort = Sentence<NodeName>(
+    package let checkThere = Sentence<NodeName>(
         "check-open-port",
-        "open that port in the firewall; on {member}: rota doctor --local"
+        "on {member}: rota doctor --local"
+    )
+    package let cannotOpenFiles = Sentence<String>(
+        "check-cannot-open-files",
+        "the member cannot open files or connections: {error}"
     )
     package let refused = Sentence<NodeName, String>(
         "check-refused",

@@ -21,6 +21,16 @@ extension CheckResult {
         ].compactMap(\.self)
     }
 
+    /// The failure of this process to open another file, if it cannot.
+    static func ofOpenFiles() -> Self? {
+        do { _ = try FileStore.read("/dev/null", limit: 1) } catch {
+            let fix =
+                "ls /proc/\(Machine.processID)/fd | wc -l; grep files /proc/\(Machine.processID)/limits"
+            return .fail(.background, Reasons.checks.cannotOpenFiles("\(error)"), fix: fix)
+        }
+        return nil
+    }
+
     private static func clock(isSynchronized: Bool) -> Self {
         isSynchronized
             ? .ok(.clock, "its clock is synchronized")

@@ -16,6 +16,8 @@ package import Vocabulary
 package struct MemberDoctor: Sendable {
     /// The path at which members serve their findings to one another.
     package static let path = "/v1/member/checks"
+    /// The path of a member's failing activities, which it may be unable to store by itself.
+    private static let failuresPath = "/v1/member/failures"
     /// The response timeout, which allows for waiting on an unavailable store.
     package static let timeout = Duration.seconds(20)
     /// The most peers that each member probes, so that calls grow linearly with the fleet.
@@ -39,12 +41,18 @@ package struct MemberDoctor: Sendable {
         self.client = client
     }
 
-    /// The route that returns the checks common to all members, plus this member's `more`.
-    package func route(_ more: @escaping @Sendable () async -> [CheckResult] = { [] }) -> Route {
-        Route("GET", Self.path, .cluster) { _ in
-            let checkResults = await checkResults(probing: Self.peerLimit, more)
-            return .json(HostFindingsView(checkResults.views(of: settings.name.text)).value)
+    /// The routes of the checks common to all members plus this member's `more`, and of its
+    /// failing activities.
+    package func routes(_ more: @escaping @Sendable () async -> [CheckResult] = { [] }) -> [Route] {
+        @Sendable func reply(_ results: [CheckResult]) -> Value {
+            HostFindingsView(results.views(of: settings.name.text)).value
         }
+        return [
+            Route("GET", Self.path, .cluster) { _ in
+                .json(reply(await checkResults(probing: Self.peerLimit, more)))
+            },
+            Route("GET", Self.failuresPath, .cluster) { _ in .json(reply(monitor.checkResults)) },
+        ]
     }
 
     /// Repeats these checks and `more` until cancelled, and stores those that fail twice in a row.
@@ -55,7 +63,7 @@ package struct MemberDoctor: Sendable {
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
         await monitor.loop("self-check", every: settings.timings.selfCheck) {
-            let failures = await checkResults(probing: 2, more).compactMap {
+            let failures = await checkResults(probing: 2, relays: true, more).compactMap {
                 $0.failure(foundBy: settings.name)
             }
             let former = exchange(&suspects, with: [])
@@ -108,7 +116,7 @@ package struct MemberDoctor: Sendable {
         }
     }
 
-    /// Parses the findings in a response from ``route(_:)``; `nil` if it is invalid.
+    /// Parses the findings in a response from ``routes(_:)``; `nil` if it is invalid.
     package static func checkResults(in response: HTTPClientResponse) -> [Encoded<FindingView>]? {
         guard response.status == 200, let document = JSON.parseIfValid(response.body) else {
             return nil
@@ -120,9 +128,10 @@ package struct MemberDoctor: Sendable {
 
     private func checkResults(
         probing peerCount: Int,
+        relays: Bool = false,
         _ more: () async -> [CheckResult]
     ) async -> [CheckResult] {
-        async let ports = ports(of: peerCount)
+        async let ports = ports(of: peerCount, relays: relays)
         async let proxies = settings.proxy.checkResults()
         let own =
             CheckResult.ofHost(folder: settings.dataFolder)
@@ -133,16 +142,21 @@ package struct MemberDoctor: Sendable {
             releases: Set(gossip.members.filter(\.isPresent).map(\.release))
         )
         let local = await own + unreadable + [CheckResult.store { store }] + more()
-        return await local + ports + proxies
+        let results = await local + ports + proxies
+        // A process that can open no file finds time zones missing and members unreachable.
+        guard let cause = CheckResult.ofOpenFiles() else { return results }
+        return [cause] + monitor.checkResults
     }
 
     /// Checks that the next `peerCount` members by name respond over HTTP and gossip.
-    private func ports(of peerCount: Int) async -> [CheckResult] {
+    ///
+    /// With `relays`, the result includes their failing activities.
+    private func ports(of peerCount: Int, relays: Bool) async -> [CheckResult] {
         let present = gossip.members.filter { $0.isEphemeral ? $0.state == .alive : $0.isPresent }
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
         let peers = Array(ring.prefix(peerCount))
-        let replies = await client.fetchAll(peers, Endpoints.health().path, within: .seconds(5))
+        let replies = await client.fetchAll(peers, Self.failuresPath, within: .seconds(5))
         let failures = peers.compactMap { peer -> CheckResult? in
             if case .failure(let error) = replies[peer.name] {
                 return .unreachable(peer.name, error).about(peer.name)
@@ -151,10 +165,19 @@ package struct MemberDoctor: Sendable {
             return .warn(
                 .ports,
                 Reasons.checks.gossipSlow(peer.name),
-                fix: Reasons.checks.openAddress("\(peer.address)")
+                fix: Reasons.checks.checkThere(peer.name)
             )
         }
-        return failures.isEmpty ? [.ok(.ports, "it reaches the other members")] : failures
+        let relayed = peers.flatMap { peer -> [CheckResult] in
+            guard relays, case .success(let response)? = replies[peer.name] else { return [] }
+            return (Self.checkResults(in: response) ?? []).compactMap { finding in
+                finding.reason.map {
+                    CheckResult.fail(.background, $0, fix: finding.fix).about(peer.name)
+                }
+            }
+        }
+        return (failures.isEmpty ? [.ok(.ports, "it reaches the other members")] : failures)
+            + relayed
     }
 }
 
@@ -176,7 +199,7 @@ extension CheckResult {
             return .fail(
                 .ports,
                 Reasons.checks.unreachable(name, "\(error)"),
-                fix: Reasons.checks.openPort(name)
+                fix: Reasons.checks.checkThere(name)
             )
         }
         return .fail(

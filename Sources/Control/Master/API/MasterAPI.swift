@@ -23,8 +23,7 @@ enum MasterAPI {
             TimerRoutes(master.operations, at: master.name) {
                 master.members
             } wait: { job, later, build in
-                var finder = BlockerFinder(master)
-                return await finder.waitReason(ofTimersOf: job, at: later, build: build)
+                await master.wait(ofTimersOf: job, at: later, build: build)
             }.routes.map(\.markedIdempotent),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,
@@ -43,6 +42,7 @@ enum MasterAPI {
             JoinTokenRoutes(master: master).routes,
             BackupRoutes(master: master).routes,
             RestoreRoutes(master: master).routes,
+            master.doctor.routes(),
             DoctorRoutes(master: master).routes,
             master.sessions.routes, TenantRoutes(master: master).routes,
             UserRoutes(master: master).routes, TokenRoutes(master: master).routes,

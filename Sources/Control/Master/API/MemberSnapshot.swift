@@ -1,7 +1,7 @@
 // A master's view of each member: its replica's lag, its clock offset, and its problems.
 
 internal import API
-internal import Notifier
+internal import Verdicts
 internal import Gossip
 internal import JobList
 internal import LockLease

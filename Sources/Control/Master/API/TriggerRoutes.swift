@@ -1,7 +1,9 @@
 // Routes for triggers: pending starts that wait for a run to end, for their time, or for a node.
 
 internal import API
+internal import JobList
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Verdicts
@@ -42,67 +44,65 @@ struct TriggerRoutes: RouteGroup {
         _ request: APIRequest<Nothing, TriggersQuery, Nothing>
     ) async throws(Problem) -> TriggerListing {
         let limit = request.query.limit ?? 100
-        let found: [Trigger]
+        let found: TriggerPage
         if let name = request.query.job {
             let key = ObjectKey(tenant: request.tenant, kind: .job, name: name)
             let job = try await master.editor.record(key).uid
-            found = try await master.withStore { try await $0.waitingTriggers(of: job) }
+            let all = try await master.withStore { try await $0.waitingTriggers(of: job) }
+            found = TriggerPage(all, limit: limit)
         } else {
-            let tenant = request.call.listedTenant
+            let filter = TriggerFilter.tenant(request.call.listedTenant)
             found = try await master.withStore {
-                try await $0.waitingTriggers(in: tenant, limit: limit + 1)
+                try await $0.waitingTriggers(filter, limit: limit)
             }
         }
-        let due = try await master.withStore {
-            Set(try await $0.dueTriggers(perJob: .max).map(\.id))
-        }
-        let now = master.clock.now
         var page = ListPage<Encoded<TriggerView>>(limit: limit)
-        var finder = BlockerFinder(master)
-        for trigger in found {
-            let view = try await finder.view(
-                of: trigger,
-                isDue: due.contains(trigger.id),
-                at: now
-            )
+        for view in try await master.views(of: found.triggers, for: caller(request)) {
             guard page.add(view, cursor: "") else { break }
         }
         // The stores can list triggers only from the beginning, so there is no cursor.
         page.next = nil
-        return Listing(page, more: TruncationView { $0.hasMore = page.items.count < found.count })
+        let hasMore = found.isCut || page.items.count < found.triggers.count
+        return Listing(page, more: TruncationView { $0.hasMore = hasMore })
     }
 
     private func view(of cancelled: [Trigger], left: Int? = nil) -> CancelledView {
         let now = master.clock.now
         return CancelledView { view in
-            view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.waitReason(at: now))) }
+            view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.formerWait(at: now))) }
             view.left = left
         }
     }
 }
 
-extension BlockerFinder {
-    init(_ master: MasterContext) {
-        self.init(
-            store: master.store,
-            replica: master.replica,
-            editor: master.editor,
-            members: master.members
-        )
+extension MasterContext {
+    /// A reader whose diagnoses name other jobs only if `caller` may see them all.
+    func waitReader(for caller: Caller?) -> WaitReader {
+        let namesJobs = caller.map { $0.app == nil } ?? false
+        return WaitReader(store: store, replica: replica, members: members, namesJobs: namesJobs)
     }
 
-    /// The view of `trigger` with what it waits for; `isDue` says if the store would allow a claim.
-    mutating func view(
-        of trigger: Trigger,
-        isDue: Bool,
-        at now: Instant
-    ) async throws(Problem) -> TriggerView {
-        var isDue = isDue
-        if !isDue { isDue = try await isNextInLine(trigger) }
-        let blocker = isDue ? try await blocker(of: trigger.name) : nil
-        let isPaused = try await job(trigger.name)?.job.isPaused(at: now) == true
-        let wait = trigger.waitReason(at: now, isDue: isDue, isPaused: isPaused, blocker: blocker)
-        return TriggerView(trigger, waiting: wait)
+    /// The views of `starts`, each with what it waits for.
+    func views(of starts: [Trigger], for caller: Caller?) async throws(Problem) -> [TriggerView] {
+        let waits = try await waitReader(for: caller).waits(of: starts.map(\.key.job))
+        return starts.map { start in
+            let reason = waits[start.key.job]?.diagnosis(of: .start(start)).reason
+            return TriggerView(start, waiting: reason ?? start.formerWait(at: clock.now))
+        }
+    }
+
+    /// Why the timers of `job` wait now, or the error that kept this master from finding out.
+    ///
+    /// For a time `later`, only a pause is known. `build` is that of one timer in question.
+    func wait(ofTimersOf job: ObjectKey, at later: Instant?, build: Int) async -> Reason? {
+        do throws(Problem) {
+            guard let record = try await replica.object(job), let job = record.validJob else {
+                return nil
+            }
+            if let later { return job.isPaused(at: later) ? Reasons.waits.awaitsResume() : nil }
+            return try await waitReader(for: nil).waits(of: record, job)?
+                .diagnosis(of: .timers(since: clock.now, build: build)).reason
+        } catch { return error.reason }
     }
 }
 

@@ -2,6 +2,7 @@
 
 internal import API
 internal import Notifier
+internal import Verdicts
 internal import Gossip
 internal import MemberAPI
 internal import Messages
@@ -40,7 +41,12 @@ struct ClusterIncidents {
         where incident.tenant != nil || master.nodeWatch.outageReason == nil {
             let view = AttentionView(.messages, incident.what, hint: incident.hint)
             entries.append(
-                entry(.notifierTrouble, incident.tenant ?? "courier", view, of: incident.tenant)
+                entry(
+                    .notifierTrouble,
+                    incident.tenant ?? Incident.notifierSubject,
+                    view,
+                    of: incident.tenant
+                )
             )
         }
         let nodes = master.members.aliveNodes

@@ -61,9 +61,10 @@ struct CurrentIncidents {
         }
         let timers = try await Self.timerIncidents(master, of: tenant)
         seen += timers
+        let present = Set(seen.map(\.incident.topic))
         for topic in alerts.open.keys
-        where topic.kind == .timers && !timers.contains(where: { $0.incident.topic == topic }) {
-            alerts.recover(topic, at: now)
+        where (topic.kind == .timers || ListedProblem.covers(topic)) && !present.contains(topic) {
+            alerts.close(topic, as: .ended, at: now)
         }
         let known = Set(alerts.incidents.values.compactMap(\.failedRun))
         let failures = try await source.runs(of: tenant, besides: known, master)
@@ -93,7 +94,7 @@ struct CurrentIncidents {
                 in: summary,
                 of: tenant,
                 on: master,
-                editor: master.editor,
+                among: master.members,
                 lateness: master.settings.timings.overdueWork
             )
         }
@@ -157,7 +158,9 @@ struct CurrentIncidents {
         let facts = master.facts
         let (runs, ends) = try await master.withStore { _ in
             let runs = try await facts.lastEnds(of: failing) + failures
-            return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
+            return (
+                runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }, at: now)
+            )
         }
         // Only the notifier sees every run end, so only it can count consecutive replaced runs.
         for end in ends.filter(\.decidesHealth) { alerts.handleEnd(end) }
@@ -179,10 +182,13 @@ struct CurrentIncidents {
         forAll: Bool
     ) -> [Entry] {
         let topics = Set(seen.map(\.incident.topic))
+        var merged: Set<Incident.Topic> = []
         let fresh = seen.map { entry in
             var entry = entry
             // An incident stored as recovered is out of date if the problem is still seen.
-            if let stored = alerts[entry.incident.topic], !stored.isAwaitingQuietPeriod {
+            if let stored = alerts[entry.incident.topic], !stored.isAwaitingQuietPeriod,
+                merged.insert(stored.topic).inserted
+            {
                 entry.incident = stored
             }
             return entry
@@ -269,6 +275,8 @@ extension Incident {
         switch topic.kind.subject {
         case .job where topic.kind == .leftovers:
             return "rota job set \(topic.subject) shell.leftovers=wait"
+        case .job where topic.kind == .unsentMail: return "rota message list"
+        case .cluster where topic.kind == .decidedAhead: return "rota job reopen '*'"
         case .job:
             guard let run = self[.run], topic.kind != .overdue else {
                 return "rota why \(topic.subject)" + (self[.instant].map { " --at \($0)" } ?? "")
@@ -377,6 +385,7 @@ extension CurrentIncidents.Entry {
         view.channel = topic.kind.subject == .channel ? topic.subject : nil
         view.incidentKinds = kinds.map { OpenEnum($0) }
         view.silence = silence.map(SilenceView.init)
+        view.cause = incident.cause.map { OpenEnum($0.kind) }
         view.isUnstable = incident.isUnstable
         view.isPaused = incident.isPaused
         view.healthySince = incident.healthySince

@@ -1,4 +1,4 @@
-// Nodes normally send all alerts, so a master has to send the one that says no node works.
+// Nodes normally send all alerts, so a master has to send those that say that they cannot.
 
 internal import Notifier
 internal import CronEval
@@ -15,21 +15,24 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Detects that no node can run tasks; the live master whose name sorts first sends the alert.
+/// Alerts that no node can run tasks, or that the notifier has stalled.
+///
+/// The live master whose name sorts first sends these alerts.
 final class NodeWatch: Sendable {
     private struct State {
         var aliveSince: Instant?
         /// The number of consecutive checks that found no working node.
         var misses = 0
         var firstMiss = Instant.epoch
+        var notifierStall: Reason?
     }
 
     /// The number of misses before alerting: thirty seconds, so that a lone node can restart.
     private static let missLimit = 15
 
     private let state = Mutex(State())
-    /// The latest delivery attempt for each channel, until the next check records it.
-    private let attempts = Mutex<[ObjectKey: Attempt]>([:])
+    /// The latest delivery attempt of each alarm at each channel, until the next check records it.
+    private let attempts = Mutex<[Int: [ObjectKey: Attempt]]>([:])
 
     /// The time since which at least one node has been alive; `nil` if none is.
     var aliveSince: Instant? { state.withLock(\.aliveSince) }
@@ -46,6 +49,9 @@ final class NodeWatch: Sendable {
         }
     }
 
+    /// Records why no alerts are being sent, or `nil` if they are.
+    func record(notifierStall: Reason?) { state.withLock { $0.notifierStall = notifierStall } }
+
     /// Records one check of the members.
     func record(_ members: [Member], at now: Instant) {
         let nodes = members.filter { $0.role == .node && $0.isPresent }
@@ -58,7 +64,10 @@ final class NodeWatch: Sendable {
 
     /// Checks the nodes at a fixed interval and sends the alerts, until cancelled.
     func run(_ master: MasterContext) async {
-        var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
+        var alarms = [
+            LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name),
+            LocalIncident(.notifierTrouble, of: Incident.notifierSubject, on: master.name),
+        ]
         let watch = MessageRuleCache(master.replica)
         await withDiscardingTaskGroup { group in
             await master.monitor.loop(
@@ -68,22 +77,28 @@ final class NodeWatch: Sendable {
             ) {
                 let members = master.members
                 record(members, at: master.clock.now)
-                guard outageReason != nil || alarm.isActive else { return }
-                let rules = try await watch.current()
-                let results = attempts.withLock { exchange(&$0, with: [:]) }
-                for (channel, attempt) in results { alarm.record(attempt, from: channel) }
-                let deliveries = alarm.update(
-                    outageReason,
-                    for: master.tenants(toAlertUnder: rules),
-                    rules,
-                    from: AlertOrigin(members) ?? AlertOrigin(),
-                    at: SystemClock.wall,
-                    offset: master.zones.offset
-                )
-                for delivery in deliveries {
-                    group.addTask {
-                        let attempt = await master.send(delivery, rules)
-                        self.attempts.withLock { $0[delivery.message.channelKey] = attempt }
+                for (index, reason) in [outageReason, state.withLock(\.notifierStall)].enumerated()
+                where reason != nil || alarms[index].isActive {
+                    let rules = try await watch.current()
+                    let results = attempts.withLock { $0.removeValue(forKey: index) } ?? [:]
+                    for (channel, attempt) in results {
+                        alarms[index].record(attempt, from: channel)
+                    }
+                    let deliveries = alarms[index].update(
+                        reason,
+                        for: master.tenants(toAlertUnder: rules),
+                        rules,
+                        from: AlertOrigin(members) ?? AlertOrigin(),
+                        at: SystemClock.wall,
+                        offset: master.zones.offset
+                    )
+                    for delivery in deliveries {
+                        group.addTask {
+                            let attempt = await master.send(delivery, rules)
+                            self.attempts.withLock {
+                                $0[index, default: [:]][delivery.message.channelKey] = attempt
+                            }
+                        }
                     }
                 }
             }
@@ -103,13 +118,17 @@ extension MasterContext: SendingHost {
     /// Always empty, because the alerts that a master sends quote no run's output.
     func output(of run: RunRecord, limit: Int) -> String { "" }
 
+    /// Whether no live master has a name that sorts before this one's.
+    var isFirstMaster: Bool {
+        !members.contains { $0.role == .master && $0.isPresent && $0.name < name }
+    }
+
     /// The tenants that this master must alert; empty unless it is the first live master by name.
     ///
     /// Tenants other than the default one are included only if an admin has configured which
     /// network addresses this master may connect to.
     fileprivate func tenants(toAlertUnder rules: MessageRules) -> [String] {
-        let first = members.filter { $0.role == .master && $0.isPresent }.map(\.name).min()
-        guard first ?? name == name else { return [] }
+        guard isFirstMaster else { return [] }
         return rules.policies.keys.filter { api.addresses != nil || $0 == Tenancy.standard }
     }
 }

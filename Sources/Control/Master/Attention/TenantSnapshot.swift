@@ -2,19 +2,26 @@
 
 internal import API
 internal import CronEval
+internal import Gossip
 internal import JobIndex
 internal import JobList
+internal import LockLease
 internal import Manifests
 internal import MemberAPI
+internal import Membership
 internal import Messages
 internal import Operations
 internal import Platform
+internal import Verdicts
 internal import Vocabulary
 
 /// The problems of a tenant that a master detects itself, without reading stored incidents.
 struct TenantSnapshot {
     /// How long the index may search for unreadable jobs; it resumes with the next request.
     private static let timeout = Duration.milliseconds(100)
+
+    /// The most jobs without a node that are examined.
+    private static let unschedulableLimit = 1_000
 
     private(set) var entries: [CurrentIncidents.Entry] = []
     private(set) var running: [(run: RunRecord, job: JobSpec?)] = []
@@ -33,14 +40,12 @@ struct TenantSnapshot {
         }
         running = open.reversed().map { ($0, specs[$0.key.job]) }
         await findUnreadable()
-        await findMissingZones()
-        try await findMissingValues()
+        entries += await master.missingZones(in: tenant)
+        entries += try await master.missingValues(in: tenant)
         if await !master.upcoming.shardedJobs(of: tenant, at: master.clock.now).isComplete {
-            addMasterIncident(Reasons.health.stillReading())
+            entries.append(master.entry(ofOwn: Reasons.health.stillReading(), in: tenant))
         }
-        let unschedulable = try await UnstartableJobs(master: master, tenant: tenant).find()
-        hasMoreUnschedulable = unschedulable.hasMore
-        entries += unschedulable.entries
+        try await findWaitsForNodes()
         entries += try await BlockingRuns(master: master).entries(among: open)
     }
 
@@ -64,34 +69,89 @@ struct TenantSnapshot {
         }
     }
 
-    /// Reports the time zones that jobs use and this master lacks; the index must be updated first.
-    private mutating func findMissingZones() async {
-        for zone in await master.upcoming.zones(of: tenant).sorted()
-        where master.zones.rules(named: zone) == nil {
-            addMasterIncident(Reasons.health.memberLacks(ZonePackage.reason(lacking: zone)))
+    /// Reports the jobs whose due work no node may run, even if there is no notifier to do so.
+    private mutating func findWaitsForNodes() async throws(Problem) {
+        let (members, now) = (master.members, master.clock.now)
+        let nodes = members.aliveNodes.map { Candidate($0) }
+        let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
+        hasMoreUnschedulable = names.count > Self.unschedulableLimit
+        var records: [ObjectRecord] = []
+        for name in names.prefix(Self.unschedulableLimit) {
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            if let record = try await master.replica.object(key) { records.append(record) }
+        }
+        guard !records.isEmpty else { return }
+        let (cursors, waiting) = try await master.withStore { [records] store in
+            (
+                try await store.cursors(of: records.map(\.uid)),
+                try await store.triggerOutlook(perJob: 1).waitingJobs
+            )
+        }
+        var unclaimed: [UID: [Diagnosis.Work]] = [:]
+        for record in records {
+            guard let job = record.validJob, let cursor = cursors[record.uid] else { continue }
+            let schedule = try await master.schedules.schedule(of: record, job)
+            if let time = job.firstUnclaimed(after: cursor, by: schedule), time <= now {
+                unclaimed[record.uid] = [.scheduledTime(time)]
+            }
+        }
+        let listed = await master.listedMembers()
+        let reader = WaitReader(store: master.store, replica: master.replica, members: listed)
+        let busy = records.map(\.uid).filter { unclaimed[$0] != nil || waiting.contains($0) }
+        for (uid, waits) in try await reader.waits(of: busy) {
+            guard let wait = waits.due(with: unclaimed[uid] ?? []).first else { continue }
+            entries.append(.init(lackingNode: wait.scheduledTime, waits))
+        }
+    }
+}
+
+extension CurrentIncidents.Entry {
+    /// Creates the entry for a job whose work for `time` no node may run.
+    fileprivate init(lackingNode time: Instant, _ waits: JobWaits) {
+        let (name, nodes) = (waits.name.name, waits.placement.ineligibleSummary)
+        let what = Reasons.health.jobUnschedulable(time, nodes)
+        var view = AttentionView(.homeless, job: name, what, hint: "rota why \(name) --at \(time)")
+        view.scheduledTime = time
+        view.ineligibility = nodes?.text ?? ""
+        self.init(.init(.noNode, of: waits.name), view, since: time)
+        ineligibility = nodes
+    }
+}
+
+extension MasterContext {
+    /// An entry for each time zone that this master lacks, and that jobs in its index use.
+    func missingZones(in tenant: String?) async -> [CurrentIncidents.Entry] {
+        await upcoming.zones(of: tenant).sorted().filter { zones.rules(named: $0) == nil }.map {
+            entry(ofOwn: Reasons.health.memberLacks(ZonePackage.reason(lacking: $0)), in: tenant)
         }
     }
 
-    private mutating func addMasterIncident(_ reason: Reason) {
+    fileprivate func entry(ofOwn reason: Reason, in tenant: String?) -> CurrentIncidents.Entry {
         var view = AttentionView(.member, reason, hint: "rota cluster status")
-        view.member = master.name
-        add(.memberTrouble, master.name.text, view)
+        view.member = name
+        let topic = Incident.Topic(.memberTrouble, name.text, in: tenant ?? Tenancy.standard)
+        return CurrentIncidents.Entry(topic, view, since: clock.now)
     }
 
-    /// Reports secrets and channels that came from an export or a restore without their values.
-    private mutating func findMissingValues() async throws(Problem) {
-        let vault = master.vault
+    /// An entry for each secret and channel that came from an export or restore without its value.
+    func missingValues(in tenant: String?) async throws(Problem) -> [CurrentIncidents.Entry] {
+        var entries: [CurrentIncidents.Entry] = []
+        let (vault, now) = (vault, clock.now)
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {
-            var names: [String] = []
-            try await master.replica.forEach(kind.objectKind, in: tenant) { record in
+            try await replica.forEach(kind.objectKind, in: tenant) { record in
                 guard !EncryptedValues(of: record).missingFields(for: vault).isEmpty else { return }
-                names.append(record.key.name)
-            }
-            for name in names {
-                let reason = Reasons.health.valueMissing(kind.rawValue, name)
-                let hint = "rota \(kind.rawValue) show \(name)"
-                add(.valueMissing, "\(kind.rawValue)/\(name)", .init(.sealed, reason, hint: hint))
+                let (word, name) = (kind.rawValue, record.key.name)
+                let reason = Reasons.health.valueMissing(word, name)
+                let view = AttentionView(.sealed, reason, hint: "rota \(word) show \(name)")
+                entries.append(
+                    .init(
+                        .init(.valueMissing, "\(word)/\(name)", in: record.key.tenant),
+                        view,
+                        since: now
+                    )
+                )
             }
         }
+        return entries
     }
 }

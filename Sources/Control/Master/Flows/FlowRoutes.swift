@@ -28,7 +28,7 @@ struct FlowRoutes: RouteGroup {
                 .grid(around: request.path, count: request.query.count)
         }
         Route(Endpoints.poolUse, .role(.reader)) { request in
-            try await master.use(ofPool: request.path, in: request.tenant)
+            try await master.use(ofPool: request.path, as: caller(request))
         }
         Route(Endpoints.retryChain, .to(.retryRun)) { request in
             let plan = try await operations.repairs.planRetry(

@@ -14,24 +14,21 @@ extension MasterContext {
     private static let poolUseLimit = 100
 
     /// The runs that hold a pool's slots, and the starts that get them next.
-    func use(ofPool name: String, in tenant: String) async throws(Problem) -> PoolUseView {
-        _ = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name))
+    func use(ofPool name: String, as caller: Caller) async throws(Problem) -> PoolUseView {
+        let (tenant, limit) = (caller.tenant, Self.poolUseLimit)
+        let pool = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name)).key
         let members = try await jobs(in: tenant).filter { $0.pool == name }
         let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
-        var runs = try await openRuns(in: tenant).filter { priorities[$0.key.job] != nil }
-        for (job, timers) in try await editor.timerSummary().jobs
-        where priorities[job] != nil && timers.counts[.running] != nil
-            && runs.count < Self.poolUseLimit
-        {
-            runs += try await withStore { store in
-                try await store.openTimerRuns(of: job, limit: Self.poolUseLimit)
+        let (runs, starts, due) = try await withStore { store in
+            let waiting = try await store.triggerOutlook(perJob: 0).waitingJobs
+                .filter { priorities[$0] != nil }
+            var starts = try await store.dueTriggers(perJob: limit)
+                .filter { priorities[$0.key.job] != nil }
+            let due = Set(starts.map(\.id))
+            for job in waiting.sorted() where starts.count < limit {
+                starts += try await store.waitingTriggers(of: job).filter { !due.contains($0.id) }
             }
-        }
-        let (starts, due) = try await withStore { store in
-            (
-                try await store.waitingTriggers(in: tenant, limit: .max),
-                Set(try await store.dueTriggers(perJob: .max).map(\.id))
-            )
+            return (try await store.runs(inPool: pool), starts, due)
         }
         // Use the same order as a claim: due starts first, by priority and then by age.
         func claimOrder(_ start: Trigger) -> (Int, Int, Instant, TriggerID) {
@@ -41,19 +38,9 @@ extension MasterContext {
             )
         }
         var view = PoolUseView()
-        runs.sort { $0.id < $1.id }
-        view.running = try await RunViewer(master: self).views(
-            of: Array(runs.prefix(Self.poolUseLimit))
-        )
-        var finder = BlockerFinder(self)
-        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted {
-            claimOrder($0) < claimOrder($1)
-        }
-        for start in waiting.prefix(Self.poolUseLimit) {
-            view.waiting.append(
-                try await finder.view(of: start, isDue: due.contains(start.id), at: clock.now)
-            )
-        }
+        view.running = try await RunViewer(master: self).views(of: Array(runs.prefix(limit)))
+        let waiting = starts.sorted { claimOrder($0) < claimOrder($1) }.prefix(limit)
+        view.waiting = try await views(of: Array(waiting), for: caller)
         return view
     }
 
@@ -61,27 +48,29 @@ extension MasterContext {
     func views(ofPools pools: [ObjectRecord]) async throws(Problem) -> [PoolView] {
         guard let tenant = pools.first?.key.tenant else { return [] }
         let jobs = try await upcoming.summaries(of: tenant, withNext: false, at: clock.now).first
-        let runs = try await openRuns(in: tenant)
-        let starts = try await withStore { try await $0.waitingTriggers(in: tenant, limit: .max) }
-        let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
-        let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
-        let keys = pools.map { TimerUsage.key(pool: $0.key) }
-        let timers = try await withStore { try await $0.ledger(keys: keys) }
+        let (slots, outlook) = try await withStore { store in
+            (
+                try await store.dryRunClaims(ClaimQuery(pools: pools.map(\.key))).pools,
+                try await store.triggerOutlook(perJob: Sharding.limit)
+            )
+        }
+        let shards = Dictionary(grouping: outlook.due.filter(\.cause.isShard), by: \.key.job)
         let summary = try await editor.timerSummary()
-        var due: [String: Instant] = [:]
-        for found in summary.jobs.values where found.name?.tenant == tenant {
-            guard let since = found.oldest[.waiting], since <= summary.clock,
-                let pool = found.name.flatMap({ jobs?[$0.name]?.pool })
-            else { continue }
+        var (waiting, due) = ([String: Int](), [String: Instant]())
+        for job in jobs.map({ Array($0.values) }) ?? [] {
+            guard let pool = job.pool else { continue }
+            waiting[pool, default: 0] +=
+                (outlook.waiting[job.uid] ?? 0) + (shards[job.uid]?.count ?? 0)
+            guard let since = summary.jobs[job.uid]?.oldest[.waiting], since <= summary.clock else {
+                continue
+            }
             due[pool] = min(since, due[pool] ?? since)
         }
         return pools.map { pool in
             var view = PoolView(pool)
             view.status = PoolStatus { status in
-                status.running =
-                    (running[pool.key.name]?.count ?? 0)
-                    + TimerUsage.count(timers[TimerUsage.key(pool: pool.key)])
-                status.waiting = waiting[pool.key.name]?.count ?? 0
+                status.running = slots[pool.key]?.used ?? 0
+                status.waiting = waiting[pool.key.name] ?? 0
                 status.timersDueSince = due[pool.key.name]
             }
             return view

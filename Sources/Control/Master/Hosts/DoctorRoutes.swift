@@ -20,7 +20,6 @@ struct DoctorRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        master.doctor.route()
         Route(Endpoints.checks, .clusterRole(.operator)) { _ in
             let items = await runChecks()
             return Listing<FindingView, Nothing> { $0.items = items }

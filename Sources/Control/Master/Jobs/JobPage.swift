@@ -117,7 +117,9 @@ struct JobPage {
         guard !jobs.items.isEmpty else { return encoded }
         let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
+        let decided = try await master.withStore { try await $0.cursors(of: jobs.items.map(\.uid)) }
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
+            let isCacheable = paths.isEmpty && decided[record.uid]?.isAhead(of: now) != true
             let source = JobJSONCache.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
@@ -125,15 +127,15 @@ struct JobPage {
                 runCount: viewer.runCount,
                 language: viewer.detail.wording.language
             )
-            if paths.isEmpty,
+            if isCacheable,
                 let known = master.jobJSONCache.text(of: record.uid, from: source, at: now)
             {
                 guard encoded.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
-            let view = try await viewer.view(record, recent, at: now)
+            let view = try await viewer.view(record, recent, cursor: decided[record.uid], at: now)
             let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
-            if paths.isEmpty {
+            if isCacheable {
                 master.jobJSONCache.store(bytes, view, of: record.uid, from: source, at: now)
             }
             guard encoded.add(bytes, bytes: bytes.count, cursor: cursor) else { break }

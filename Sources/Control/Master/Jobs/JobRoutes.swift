@@ -44,7 +44,8 @@ struct JobRoutes: RouteGroup {
             let now = master.clock.now
             let schedule = try await master.schedules.schedule(of: record, job)
             // `from` is inclusive, as users expect.
-            let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
+            let open = try await master.editor.firstOpenTime(of: record.uid, job)
+            let start = query.from?.advanced(by: .milliseconds(-1)) ?? open
             let due = sequence(state: start) { last in
                 let next = job.next(after: last, by: schedule, besides: job.plannedPauses)
                 last = next ?? last

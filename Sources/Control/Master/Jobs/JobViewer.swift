@@ -9,7 +9,6 @@ internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations
-internal import Verdicts
 internal import Vocabulary
 
 /// Adds to a job's record what the master knows of its runs and its schedule.
@@ -25,13 +24,15 @@ struct JobViewer {
 
     func view(_ record: ObjectRecord) async throws(Problem) -> JobView {
         let recent = try await master.recentRuns(of: [record], count: runCount)
-        return try await view(record, recent, at: master.clock.now)
+        let cursors = try await master.withStore { try await $0.cursors(of: [record.uid]) }
+        return try await view(record, recent, cursor: cursors[record.uid], at: master.clock.now)
     }
 
     /// Builds a job's view; that of an unreadable job shows the stored spec and the error.
     func view(
         _ record: ObjectRecord,
         _ recent: RecentRuns,
+        cursor: Instant?,
         at now: Instant
     ) async throws(Problem) -> JobView {
         let runs = recent.runs[record.uid] ?? []
@@ -54,8 +55,13 @@ struct JobViewer {
                 view.status.codedWarnings.append(Reasons.warnings.pingNotWatched())
             }
         }
+        let ahead = schedule == nil ? nil : cursor.flatMap { job.decided(by: $0, aheadOf: now) }
+        if let ahead {
+            view.status.codedWarnings.append(Reasons.warnings.decidedAhead(ahead, record.key.name))
+        }
         view.status.warnings = view.status.codedWarnings.map(\.text)
-        view.status.next = try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
+        view.status.next =
+            try await pause == nil ? next(of: record.uid, job, schedule, ahead ?? now) : nil
         view.status.scheduleText = job.spec.scheduleText(for: schedule, in: detail.wording.language)
         view.status.codedScheduleText = job.spec.reasonInstead(of: schedule)
         return view
@@ -104,9 +110,10 @@ struct JobViewer {
         _ schedule: Schedule?,
         _ now: Instant
     ) async throws(Problem) -> Instant? {
-        guard let length = job.spec.flow.cooldown,
-            case .cooldown(let end)? = try await BlockerFinder(master).cooldown(of: uid, job.spec)
-        else { return job.next(after: now, by: schedule) }
+        guard let length = job.spec.flow.cooldown else { return job.next(after: now, by: schedule) }
+        let stored = try await master.withStore { try await $0.ledger(Cooldown.key(uid)) }
+        let end = Cooldown(stored).end(of: length, at: now)
+        guard end > now else { return job.next(after: now, by: schedule) }
         return job.next(after: end - length, by: schedule).map { max($0, end) }
     }
 
@@ -161,8 +168,9 @@ extension MasterContext {
             guard view.unreadable == nil else { return }
             let job = try Editor.decode(record)
             view.status.codedWarnings += editor.notesOnTask(of: job.spec)
+            let start = try await editor.firstOpenTime(of: record.uid, job)
             view.status.preview = try await schedules.schedule(of: record, job).map {
-                ScheduleView($0, of: job, at: clock.now)
+                ScheduleView($0, of: job, at: clock.now, startingAfter: start)
             }
         }
     }

@@ -79,16 +79,6 @@ extension MasterContext {
 
     /// All open runs of `tenant`, or of all tenants, newest first and without a limit.
     func openRuns(in tenant: String?) async throws(Problem) -> [RunRecord] {
-        var page = RunFilter()
-        page.tenant = tenant
-        page.states = [.open]
-        page.limit = 1_000
-        var found: [RunRecord] = []
-        while true {
-            let runs = try await self.runs(page)
-            found += runs
-            guard runs.count == page.limit, let last = runs.last else { return found }
-            page.before = last.id
-        }
+        try await withStore { store in try await store.openRuns { $0.tenant = tenant } }
     }
 }

@@ -1,4 +1,4 @@
-// Routes that pause and resume jobs.
+// Routes that pause, resume and reopen the schedules of jobs.
 
 internal import API
 internal import Manifests
@@ -6,7 +6,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/jobs/{name}:pause` and `:resume`.
+/// `POST /v1/jobs/{name}:pause`, `:resume` and `:reopen`.
 struct PauseRoutes: RouteGroup {
     let master: MasterContext
 
@@ -35,6 +35,15 @@ struct PauseRoutes: RouteGroup {
             }
         }
         Route(Endpoints.resumeJob, .to(.resumeJob), replying: resume)
+        Route(Endpoints.reopenJob, .to(.editJob)) { request in
+            let record = try await ReopeningService(editor: master.editor).reopen(
+                request.path,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.intent()
+            )
+            return try await master.reply(withJob: record, to: request)
+        }
     }
 
     private func resume(

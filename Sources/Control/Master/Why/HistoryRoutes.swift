@@ -36,7 +36,7 @@ struct HistoryRoutes: RouteGroup {
         let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
         let first = try await why.firstJob(of: record, job)
         // Pending work is read before runs, so a start that is claimed meanwhile is not left out.
-        var facts = try await pendingWork(of: record, job, first: first)
+        var facts = try await pendingWork(of: record, job, first: first, as: caller(request))
         try await addRuns(of: record.uid, through: start.time, limit: limit, to: &facts)
         facts.skips = try await skips(of: record.uid, through: start.time, limit: limit, &facts)
         if job.spec.isFollower {
@@ -96,7 +96,8 @@ struct HistoryRoutes: RouteGroup {
     private func pendingWork(
         of record: ObjectRecord,
         _ job: Job,
-        first: (record: ObjectRecord, job: Job)
+        first: (record: ObjectRecord, job: Job),
+        as caller: Caller
     ) async throws(Problem) -> HistoryFacts {
         let (now, root) = (master.clock.now, first.record.uid)
         let timeline = try await why.timeline(of: first.record, first.job)
@@ -111,8 +112,7 @@ struct HistoryRoutes: RouteGroup {
         }
         let unclaimed = timeline.next(after: common.cursor ?? first.record.createdAt) ?? .endOfTime
         if !common.waiting.isEmpty || unclaimed <= now {
-            var finder = BlockerFinder(master)
-            common.blocker = try await finder.blocker(of: record.key)
+            common.waits = try await master.waitReader(for: caller).waits(of: record, job)
         }
         var facts = HistoryFacts(common, along: timeline)
         facts.chainTimes = Set(try await why.chainTimes(of: job, first: first))

@@ -1,5 +1,6 @@
 // Reads the unfinished work for which a job or its chain may be waiting.
 
+internal import JobList
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
@@ -24,26 +25,28 @@ extension MasterContext {
         cursor: Instant?,
         as caller: Caller
     ) async throws(Problem) -> ChainState? {
-        var finder = BlockerFinder(self)
-        let steps = try await chainSteps(from: first, using: &finder)
+        let steps = try await chainSteps(from: first)
         guard steps.count > 1 else { return nil }
-        let (tenant, now) = (first.record.key.tenant, clock.now)
+        let now = clock.now
         let visible = steps.filter { TokenScope.app(caller.app, mayAccess: $0.name) }
         var chain = ChainState(cursor: cursor ?? first.record.createdAt)
         let isDue = timeline.next(after: chain.cursor) ?? .endOfTime <= now
         for var step in visible {
             let (uid, isFirst) = (step.uid, step.uid == first.record.uid)
             step.waiting = try await withStore { try await $0.waitingTriggers(of: uid) }
-            if !step.waiting.isEmpty || isFirst && isDue {
-                let key = ObjectKey(tenant: tenant, kind: .job, name: step.name)
-                step.blocker = try await finder.blocker(of: key)
-            }
             if !step.waiting.isEmpty || isFirst || step.job.isPaused(at: now) {
                 step.skips = try await withStore {
                     try await $0.newestSkips(of: uid, through: now, limit: Self.jobWorkLimit)
                 }
             }
             chain.steps.append(step)
+        }
+        let waiting = chain.steps.filter {
+            !$0.waiting.isEmpty || $0.uid == first.record.uid && isDue
+        }
+        let waits = try await waitReader(for: caller).waits(of: waiting.map(\.uid))
+        for index in chain.steps.indices {
+            chain.steps[index].waits = waits[chain.steps[index].uid]
         }
         // Runs are read last, so that a start which is claimed meanwhile is not left out.
         let recent = try await withStore {
@@ -55,17 +58,16 @@ extension MasterContext {
 
     /// The jobs of the chain according to the replica; there are at most `JobGraph.limit`.
     private func chainSteps(
-        from first: (record: ObjectRecord, job: Job),
-        using finder: inout BlockerFinder
+        from first: (record: ObjectRecord, job: Job)
     ) async throws(Problem) -> [ChainState.Step] {
         var steps = [ChainState.Step(first.record.key.name, uid: first.record.uid, first.job)]
         var (names, seen) = (first.job.links.followers.keys.sorted()[...], Set<String>())
         while let name = names.popFirst() {
             let key = ObjectKey(tenant: first.record.key.tenant, kind: .job, name: name)
-            guard seen.insert(name).inserted, let (uid, job) = try await finder.job(key),
-                job.spec.isFollower
+            guard seen.insert(name).inserted, let record = try await replica.object(key),
+                let job = record.validJob, job.spec.isFollower
             else { continue }
-            steps.append(ChainState.Step(name, uid: uid, job))
+            steps.append(ChainState.Step(name, uid: record.uid, job))
             names += job.links.followers.keys.sorted()
         }
         return steps

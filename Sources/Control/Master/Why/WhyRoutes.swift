@@ -49,7 +49,12 @@ struct WhyRoutes: RouteGroup {
         var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
         (facts.dueStatus, facts.waiting) = (question.dueStatus, waiting)
         (facts.before, facts.after) = (question.before, question.after)
-        facts.next = timeline.next(after: now)
+        facts.next = timeline.next(after: max(now, cursor ?? now))
+        while let decided = first.job.decidedAhead.first(where: {
+            facts.next.map($0.contains) == true
+        }) {
+            facts.next = timeline.next(after: decided.through)
+        }
         if let span = timeline.span(at: question.at) {
             facts.calendars = CalendarExplanation.lines(
                 on: question.at,
@@ -71,7 +76,7 @@ struct WhyRoutes: RouteGroup {
                 facts.chainSkip = try await skip(of: root, at: facts.at, isNeeded: false)?.reason
             }
         }
-        try await addWaits(of: record, to: &facts)
+        try await addWaits(of: record, for: caller(request), to: &facts)
         try await addQuotas(request.call, to: &facts)
         facts.refusals = try await operations.rejections.refusals(
             of: record,
@@ -189,32 +194,28 @@ struct WhyRoutes: RouteGroup {
     /// Adds what the job's own starts may be waiting for.
     private func addWaits(
         of record: ObjectRecord,
+        for caller: Caller,
         to facts: inout WhyFacts
     ) async throws(Problem) {
-        var finder = BlockerFinder(master)
-        if facts.waiting.isEmpty {
-            facts.blocker = try await finder.cooldown(of: record.uid, facts.job.spec)
-        } else {
+        if !facts.waiting.isEmpty {
             facts.openRuns = try await master.runsInProgress(of: record.uid)
-            facts.blocker = try await finder.blocker(of: record.key)
         }
+        facts.waits = try await master.waitReader(for: caller).waits(of: record, facts.job)
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
         facts.step = try await master.withStore { try await $0.steps(of: [key])[0] }
         guard let name = facts.job.spec.flow.pool else { return }
-        let pool = try await master.editor.record(
+        let query = ClaimQuery(pools: [
             ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
-        )
-        facts.pool = try await master.views(ofPools: [pool]).first.map { view in
-            Reasons.why.poolUse(name, view.status?.running ?? 0, view.spec.read().limit)
-        }
+        ])
+        let pool = try await master.withStore { try await $0.dryRunClaims(query) }.pools.values
+            .first
+        facts.pool = pool.map { Reasons.why.poolUse(name, $0.used, $0.limit) }
     }
 
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
     {
         let timers = try await master.editor.timerSummary().jobs[record.uid] ?? TimerSummary.Job()
-        var finder = BlockerFinder(master)
-        let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
         if facts.job.spec.hook != nil {
             let log = try await master.operations.deliveries.log(of: record.uid)
@@ -228,12 +229,11 @@ struct WhyRoutes: RouteGroup {
                 in: record.key.name
             )
         }
-        facts.timerWait = isDue ? await finder.waitReason(ofTimersOf: record.key, at: nil) : nil
     }
 
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
         let limits = try await master.editor.tenant(call.tenant).quotas
-        for quota in Blocker.quotas {
+        for quota in [Quota.running, .starts] {
             guard let limit = limits[quota] else { continue }
             let used = try await master.editor.use(of: quota, in: call.tenant)
             facts.quotas.append(

@@ -54,6 +54,11 @@ package struct PingService: OperationService {
             let state = JSON.parseIfValid(entry.value)
             let uid = UID(String(entry.key.dropFirst(PingState.prefix.count)))
             let pings = PingState(state)
+            if let corrected = pings.withoutTimesAhead(of: clock.now) {
+                return try await ledger.post(
+                    LedgerWrite.replace(entry.key, state, by: corrected.value)
+                )
+            }
             guard let found = try await editor.replica.record(uid: uid), let job = found.validJob,
                 case .ping(let task) = job.spec.task,
                 let why = pings.downReason(task, of: job, zones: editor.zones, at: clock.now)
@@ -92,35 +97,45 @@ extension LeaseStore {
     }
 }
 
-/// Reads when the pings of one job are due; each call reads the store.
+/// When the pings of one job are due.
 package struct PingDeadlines {
-    private let store: any LeaseStore
-    private let uid: UID
+    private let state: PingState
     private let job: Job
     private let task: PingTask
     private let zones: ZoneCatalog
+    /// When the first ping is due, counted from the job's creation; `nil` once one has come.
+    private let first: Instant?
 
-    /// Returns `nil` if the job expects no pings.
-    package init?(of uid: UID, _ job: Job, zones: ZoneCatalog, in store: any LeaseStore) {
+    /// Reads the job's state from `store`; returns `nil` if the job expects no pings.
+    package init?(
+        of record: ObjectRecord,
+        _ job: Job,
+        zones: ZoneCatalog,
+        in store: any LeaseStore
+    ) async throws(Problem) {
         guard case .ping(let task) = job.spec.task else { return nil }
-        (self.store, self.uid, self.job, self.task, self.zones) = (store, uid, job, task, zones)
+        state = try await store.pingState(of: record.uid)
+        (self.job, self.task, self.zones) = (job, task, zones)
+        first = state.isWatched ? nil : task.due(after: record.createdAt, of: job, zones: zones)
     }
 
+    /// When the job expects its next ping; `nil` if it has had none, or is down already.
+    package var nextPing: Instant? { state.due(task, of: job, zones: zones) }
+
     /// The earliest time at which a ping can be missing, whatever arrives after `now`.
-    package func earliest(at now: Instant) async throws(Problem) -> Instant? {
-        let state = try await store.pingState(of: uid)
-        let origins = [now, state.started, state.due(task, of: job, zones: zones)]
+    package func earliest(at now: Instant) -> Instant? {
+        let origins = [now, state.started, nextPing, first]
         return origins.compactMap { $0?.advanced(by: task.grace) }.filter { $0 >= now }.min()
     }
 
     /// Whether a ping was missing by `time`, and no run has been started for that.
-    package func isMissed(by time: Instant) async throws(Problem) -> Bool {
-        try await store.pingState(of: uid).downReason(task, of: job, zones: zones, at: time) != nil
+    package func isMissed(by time: Instant) -> Bool {
+        state.downReason(task, of: job, zones: zones, at: time) != nil
     }
 
-    /// When the job expects its next ping; `nil` if it expects none, or is down already.
-    package func nextPing() async throws(Problem) -> Instant? {
-        try await store.pingState(of: uid).due(task, of: job, zones: zones)
+    /// When the first ping was due, if none has ever come and its grace was over by `time`.
+    package func missedFirstPing(by time: Instant) -> Instant? {
+        first.flatMap { $0 + task.grace < time && !job.isPaused(at: time) ? $0 : nil }
     }
 }
 

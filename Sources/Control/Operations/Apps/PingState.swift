@@ -52,7 +52,7 @@ package struct PingState: Equatable, Sendable {
 
     var value: Value { encoded }
 
-    /// Whether a start or an end was ever reported; until then, no ping counts as missing.
+    /// Whether a start or an end was ever reported; until then, no run records a missing ping.
     package var isWatched: Bool { started != nil || ended != nil }
 
     /// Records a ping, and returns the inputs of a run if it is an end and not a duplicate.
@@ -99,18 +99,17 @@ package struct PingState: Equatable, Sendable {
 
     /// When the next end is expected; time in a pause does not count.
     func due(_ task: PingTask, of job: Job, zones: ZoneCatalog) -> Instant? {
-        guard !isDown, var last = ended.map({ max($0, job.resumedAt) }) else { return nil }
-        let schedule = task.schedule.map { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
-        func next(after last: Instant) -> Instant? {
-            schedule.map { $0?.next(after: last) } ?? last + task.period
+        isDown ? nil : ended.flatMap { task.due(after: $0, of: job, zones: zones) }
+    }
+
+    /// This state with `now` for the times that a clock wrote while it was ahead; `nil` if none.
+    func withoutTimesAhead(of now: Instant) -> Self? {
+        var state = self
+        for path in [\Self.ended, \.started, \.measuredFrom]
+        where self[keyPath: path]?.isAhead(of: now) == true {
+            state[keyPath: path] = now
         }
-        for pause in job.plannedPauses.map(\.activated) where last < pause.end {
-            guard let due = next(after: last), pause.since < due + task.grace else {
-                break
-            }
-            last = pause.end
-        }
-        return next(after: last)
+        return state == self ? nil : state
     }
 
     /// The reason why the job is down at `now`; `nil` if no ping is overdue.
@@ -124,6 +123,22 @@ package struct PingState: Equatable, Sendable {
             return nil
         }
         return "down: a ping was due at \(due), and none has come"
+    }
+}
+
+extension PingTask {
+    /// When the end after the one at `time` is expected; time in a pause does not count.
+    func due(after time: Instant, of job: Job, zones: ZoneCatalog) -> Instant? {
+        var last = max(time, job.resumedAt)
+        let schedule = schedule.map { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
+        func next(after last: Instant) -> Instant? {
+            schedule.map { $0?.next(after: last) } ?? last + period
+        }
+        for pause in job.plannedPauses.map(\.activated) where last < pause.end {
+            guard let due = next(after: last), pause.since < due + grace else { break }
+            last = pause.end
+        }
+        return next(after: last)
     }
 }
 

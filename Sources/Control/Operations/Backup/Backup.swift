@@ -115,9 +115,9 @@ package struct Backup: OperationService {
             let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
             var found: [RunEvent] = []
             let deadline = clock.now + Self.timeLimit
-            let isAnyWaiting = try await !store.waitingTriggers(in: nil, limit: 1).isEmpty
+            let waiting = try await store.triggerOutlook(perJob: 1).waitingJobs
             for job in page where job.key.kind == .job {
-                if isAnyWaiting {
+                if waiting.contains(job.uid) {
                     found += try await store.waitingTriggers(of: job.uid).compactMap(\.savedSkip)
                 }
                 let first = try await skips(of: job, from: .epoch)
@@ -152,11 +152,11 @@ package struct Backup: OperationService {
     ///
     /// A backup contains neither, so these entries tell the operator what the restore has lost.
     private func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
-        let waiting = try await convertingErrors {
-            // One job's backlog could fill the capped first list, so also get one start per job.
-            try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
-                .map(\.name)
+        var waiting: [ObjectKey] = []
+        for job in try await withStore({ try await $0.triggerOutlook(perJob: 1) }).waitingJobs {
+            if let record = try await editor.replica.object(uid: job) { waiting.append(record.key) }
         }
+        waiting.sort()
         // The new cluster finds the other kinds by itself.
         let failing = try await messageLog.incidents(in: nil)
             .filter {

@@ -47,6 +47,7 @@ package struct EditTrail {
                 verb = after["pause"] == nil ? "resume" : "pause"
             }
             if edit.formerKey != nil { verb = "rename" }
+            if edit.reopening != nil { verb = "reopen" }
             if let old { writes = archiveWrites(old, isDeleted: edit.body == nil) }
         case .token:
             subject = TokenScope.id(of: key.name)

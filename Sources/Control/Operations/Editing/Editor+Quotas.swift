@@ -92,9 +92,9 @@ extension Editor {
                 sum += TokenScope($0)?.tenant == tenant ? 1 : 0
             }
         case .running:
-            let open = RunFilter.matching(tenant: tenant, states: [.open], limit: .max)
             sum = try await convertingErrors {
-                try await store.runs(open).count + store.openTimerRuns(in: tenant).count
+                try await store.openRuns { $0.tenant = tenant }.count
+                    + store.openTimerRuns(in: tenant).count
             }
         case .starts:
             sum = try await convertingErrors { try await store.starts(of: tenant, at: clock.now) }

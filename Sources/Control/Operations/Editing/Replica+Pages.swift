@@ -47,7 +47,7 @@ extension Replica {
     /// Calls `visit` with every object of a kind in a tenant, in name order.
     package nonisolated func forEach(
         _ kind: ObjectKind,
-        in tenant: String,
+        in tenant: String?,
         _ visit: (ObjectRecord) -> Void
     ) async throws(Problem) {
         var after: ObjectKey?

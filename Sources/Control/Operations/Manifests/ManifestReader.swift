@@ -191,7 +191,9 @@ struct ManifestReader {
         }
         previewsLeft -= 1
         guard previewsLeft >= 0 || schedule.hasNotes(at: moment) else { return nil }
-        return ScheduleView(schedule, of: job, at: moment)
+        // This read is left out for the many jobs of a large manifest.
+        let start = previewsLeft >= 0 ? try await editor.firstOpenTime(of: uid, job) : moment
+        return ScheduleView(schedule, of: job, at: moment, startingAfter: start)
     }
 
     private mutating func calendarStep(

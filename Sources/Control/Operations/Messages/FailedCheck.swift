@@ -40,6 +40,9 @@ package struct FailedCheck: Equatable, Sendable {
     /// Whether each failure of this check has its own cause, so that none stands for the others.
     package var isIndependent: Bool { check == .settings }
 
+    /// Whether the failure can keep a node from claiming runs.
+    package var mayPreventClaims: Bool { [.background, .store, .disk, .runner].contains(check) }
+
     /// Whether gossip may already report the same problem, so that this would be a duplicate.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .notifier, .logs].contains(check)
@@ -64,23 +67,28 @@ extension LeaseStore {
         try await post([.setting(key, to: items.isEmpty ? Value?.none : report)])
     }
 
-    /// The failures reported by `present` members, and by other members in the last minute.
-    package func failedChecks(
+    /// The failures reported by `present` members, and by other members in the last minute, and
+    /// the problems that the masters list.
+    package func healthReports(
         present: Set<NodeName>,
         at now: Instant
-    ) async throws(Problem) -> [FailedCheck] {
-        let oldest = (now - .seconds(60)).unixMilliseconds
-        return try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
-            .filter { present.contains(NodeName($0.name)) || $0.value["at"]?.integer ?? 0 > oldest }
-            .flatMap { name, report in
-                report.items("items").map { (isOwn: $0.text("member") == name, item: $0) }
-            }
-            // Put a member's own reports first: it sees the cause, and others only the effect.
-            .sorted { $0.isOwn && !$1.isOwn }.map(\.item)
-            .map { item in
-                let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
-                let check = FindingView.Check(rawValue: item.text("check")) ?? .background
-                return FailedCheck(of: NodeName(item.text("member")), check: check, reason: reason)
-            }
+    ) async throws(Problem) -> (checks: [FailedCheck], problems: [ListedProblem]) {
+        let reports = try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
+        let problems = reports.flatMap { $0.value.items("problems") }.compactMap(ListedProblem.init)
+        let checks = reports.filter {
+            let age = now.unixMilliseconds - ($0.value["at"]?.integer ?? 0)
+            return present.contains(NodeName($0.name)) || age.magnitude < 60_000
+        }
+        .flatMap { name, report in
+            report.items("items").map { (isOwn: $0.text("member") == name, item: $0) }
+        }
+        // Put a member's own reports first: it sees the cause, and others only the effect.
+        .sorted { $0.isOwn && !$1.isOwn }.map(\.item)
+        .map { item in
+            let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
+            let check = FindingView.Check(rawValue: item.text("check")) ?? .background
+            return FailedCheck(of: NodeName(item.text("member")), check: check, reason: reason)
+        }
+        return (checks, problems)
     }
 }

@@ -56,7 +56,7 @@ package enum MessageKeys {
     }
 
     /// Queues a message for the notifier, with its tenant and size for fair scheduling.
-    static func write(posting message: Message) -> LedgerWrite {
+    package static func write(posting message: Message) -> LedgerWrite {
         let entry: Value = ["tenant": .string(message.tenant), "size": .of(message.size)]
         return .setting(inbox + message.id, to: entry)
     }

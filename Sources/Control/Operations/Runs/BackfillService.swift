@@ -122,7 +122,7 @@ package struct BackfillService: OperationService {
         }
     }
 
-    private func backfilledRanges(of job: ObjectRecord) async throws(Problem) -> [BackfilledRange] {
+    func backfilledRanges(of job: ObjectRecord) async throws(Problem) -> [BackfilledRange] {
         try await withStore { try await $0.ledger(under: BackfilledRange.prefix(of: job)) }
             .compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
     }

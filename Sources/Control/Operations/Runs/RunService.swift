@@ -152,16 +152,18 @@ package struct RunService: OperationService {
     /// Cancels one pending start, by the `id` shown in listings.
     ///
     /// - Throws: If no pending start has that id, possibly because it has begun.
-    /// - Complexity: O(pending starts in the tenant), and one write.
+    /// - Complexity: One read of the store, and one write.
     package func cancelStart(
         _ id: String,
         as caller: Caller
     ) async throws(Problem) -> [Trigger] {
         try caller.require(.cancelStarts)
-        let all = try await withStore {
-            try await $0.waitingTriggers(in: caller.tenant, limit: .max)
+        var found: [Trigger] = []
+        if let number = Int64(id) {
+            let filter = TriggerFilter.id(TriggerID(number))
+            found = try await withStore { try await $0.waitingTriggers(filter, limit: 1) }.triggers
         }
-        let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
+        let cancelled = try await cancel(found.filter { $0.name.tenant == caller.tenant }, caller)
         guard !cancelled.isEmpty else {
             throw Problems.starts.noSuchStart(id.sanitized, caller.tenant)
         }

@@ -124,13 +124,18 @@ extension AlertMachine {
 
     /// Resolves the incidents that were open because the job of `run` had not started.
     package mutating func handleStart(_ run: RunRecord) {
+        // An outcome that a person has marked has no session, and dismisses the problem.
+        let isMark = run.session == .unowned
+        if let id = open[run.topic(.overdue)], !isMark { incidents[id]?.hasSeenStart = true }
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
             // The incident of a job that always overlaps itself would flap with every start.
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
                 kind != .notStarted || incident.since <= run.claimedAt
             else { continue }
             // A run reported by pings is backdated to its start ping.
-            recover(incident.topic, at: max(run.claimedAt, run.key.scheduledTime))
+            let time = max(run.claimedAt, run.key.scheduledTime)
+            if isMark { close(incident.topic, as: .ended, at: time) }
+            recover(incident.topic, at: time)
         }
     }
 
@@ -233,7 +238,14 @@ extension AlertMachine {
             }
             let left = incident.failures.filter { !end.fixes($0.key, fence: $0.value) }
             if left != incident.failures { change(topic) { $0.failures = left } }
-            if left.isEmpty { recover(topic, at: end.time) }
+            guard left.isEmpty else { continue }
+            guard run.values.isMarkedOutcome else {
+                recover(topic, at: end.time)
+                continue
+            }
+            // A person has dismissed the failure, and nothing has shown that the job works.
+            change(topic) { ($0[.markedBy], $0[.end]) = (run.cause.detail, run.state.rawValue) }
+            close(topic, as: .ended, at: end.time)
         }
     }
 
@@ -261,11 +273,12 @@ extension AlertMachine {
 
     /// Records another occurrence of an open incident.
     private mutating func addOccurrence(_ again: Incident, counting counts: Bool = true) {
+        let again = attributed(again, at: again.since)
         raise(again, at: again.since)
         let policies = rules.policies[again.topic.tenant] ?? []
         recordRepetition(of: again.topic) { incident in
             if counts { incident.count += 1 }
-            incident.facts = again.facts
+            (incident.facts, incident.codedReason) = (again.facts, again.codedReason)
             incident.cause = again.cause
             incident.failures.merge(again.failures) { $1 }
             // If every level was tried and none reached, start over: the channel may work by now.
@@ -314,7 +327,13 @@ extension AlertMachine {
             let why = skip.range.reason.rawValue
             let reason = Reasons.incidents.timeSkipped(time, why, skip.name.name)
             var incident = skip.incident(.notStarted, reason.text)
-            if skip.range.reason == .overlap { incident[.overlap] = skip.time.description }
+            switch skip.range.reason {
+            case .overlap: incident[.overlap] = skip.time.description
+            case .store: incident.cause = .store(in: skip.name.tenant)
+            default:
+                guard let wait = lastWaits[skip.name]?.reason else { break }
+                incident.describe(Reasons.overdue.skippedAfterWait(time, why, wait, skip.name.name))
+            }
             return incident
         }
     }
@@ -343,6 +362,11 @@ extension AlertMachine {
 extension Incident.Topic {
     package init(_ kind: Incident.Kind, of job: ObjectKey) {
         self.init(kind, job.name, in: job.tenant)
+    }
+
+    /// The topic of an outage of the store.
+    static func store(in tenant: String) -> Self {
+        Self(.storeTrouble, Incident.storeSubject, in: tenant)
     }
 
     /// The key of the job that the subject names, or `nil` if the topic is not about a job.

@@ -61,6 +61,11 @@ package struct AlertMachine: Sendable {
     /// When each incident was last resent to Alertmanager.
     var refreshed: [String: Instant] = [:]
 
+    /// What each job was last seen waiting for, to explain a time that it then misses.
+    var lastWaits: [ObjectKey: (reason: Reason, at: Instant)] = [:]
+    /// When the reason of each incident about a wait, by id, was last replaced.
+    private var describedAt: [String: Instant] = [:]
+
     package init(_ stored: [Incident] = []) {
         for incident in stored {
             incidents[incident.id] = incident
@@ -100,20 +105,52 @@ package struct AlertMachine: Sendable {
         let topic = incident.topic
         guard self[topic] == nil else { return markUnhealthy(incident, at: now) }
         guard incidents[incident.id] == nil else { return }
-        var incident = incident
-        if let former = recoveries.removeValue(forKey: topic),
+        var incident = attributed(incident, at: now)
+        // A job that suffers from a known cause is not unstable itself.
+        if incident.cause == nil, let former = recoveries.removeValue(forKey: topic),
             former.began.duration(to: now) < Self.flapWindow
         {
             let settleTime = Self.settleTime(afterHealthy: former.ended.duration(to: now))
             incident.settleTime =
                 former.wasFlapping ? settleTime : min(settleTime, firstSettleLimit)
         }
-        if now < storeOutageUntil, topic.kind.isOfJob, topic.kind != .failed {
-            incident.cause = Incident.Topic(.storeTrouble, Incident.storeSubject, in: topic.tenant)
-        }
         incidents[incident.id] = incident
         open[topic] = incident.id
         changed[incident.id] = topic.tenant
+    }
+
+    /// Returns `incident` with an outage of the store as its cause, if there has just been one.
+    func attributed(_ incident: Incident, at now: Instant) -> Incident {
+        let topic = incident.topic
+        guard now < storeOutageUntil, topic.kind.isOfJob, topic.kind != .failed else {
+            return incident
+        }
+        return modified(incident) { $0.cause = .store(in: topic.tenant) }
+    }
+
+    /// Raises an incident about work that waits, and keeps its `reason` current.
+    ///
+    /// The reason may change with every scan, so it is replaced at most every ten seconds.
+    package mutating func raise(
+        wait incident: Incident,
+        because reason: Reason,
+        causes: [String] = [],
+        at now: Instant
+    ) {
+        if let known = self[incident.topic], Set(causes).isSubset(of: known.causes),
+            (.zero ..< .seconds(10)).contains(
+                describedAt[known.id]?.duration(to: now) ?? .seconds(10)
+            )
+        {
+            return raise(modified(incident) { $0.describe(reason) }, at: now)
+        }
+        raise(incident, because: reason, causes: causes, at: now)
+        if let id = open[incident.topic] { describedAt[id] = now }
+    }
+
+    /// Remembers what `job` is waiting for, in case its time is then skipped as missed.
+    package mutating func record(wait: Reason, of job: ObjectKey, at now: Instant) {
+        lastWaits[job] = (wait, now)
     }
 
     /// Raises an incident that covers several problems; each new problem sends a new alert.
@@ -127,8 +164,7 @@ package struct AlertMachine: Sendable {
         at now: Instant
     ) {
         var incident = incident
-        incident.facts[Incident.reasonFact] = reason.text.truncated(to: 600)
-        incident.codedReason = reason.asValue
+        incident.describe(reason)
         let former = self[incident.topic]
         raise(incident, at: now)
         let new = Set(causes).subtracting(former?.causes ?? []).sorted()
@@ -154,11 +190,12 @@ package struct AlertMachine: Sendable {
     private mutating func markUnhealthy(_ again: Incident, at now: Instant) {
         guard let incident = self[again.topic] else { return }
         incidents[incident.id]?.last = max(now, incident.last)
+        incidents[incident.id]?.hasSeenStart = false
         guard let healthySince = incident.healthySince else { return }
         let settleTime = Self.settleTime(afterHealthy: healthySince.duration(to: now))
         change(incident.topic) { incident in
             incident.healthySince = nil
-            incident.facts = again.facts
+            (incident.facts, incident.codedReason) = (again.facts, again.codedReason)
             incident.settleTime = incident.settleTime.map { max($0, settleTime) }
         }
     }
@@ -180,12 +217,21 @@ package struct AlertMachine: Sendable {
     /// Closes incidents that have been healthy long enough; process all pending events first.
     package mutating func settle(at now: Instant) {
         for topic in open.keys {
+            // Otherwise no success would count as later than the failure until that time has come.
+            if self[topic]?.last.isAhead(of: now) == true
+                || self[topic]?.healthySince?.isAhead(of: now) == true
+            {
+                change(topic) { $0.dropTimesAhead(of: now) }
+            }
             guard let incident = self[topic], let healthySince = incident.healthySince,
                 healthySince.duration(to: now) >= incident.settleTime ?? topic.kind.settleTime
             else { continue }
             close(topic, as: .recovered, at: now)
         }
-        recoveries = recoveries.filter { $1.began.duration(to: now) < Self.flapWindow }
+        recoveries = recoveries.filter {
+            $1.began.duration(to: now) < Self.flapWindow && !$1.ended.isAhead(of: now)
+        }
+        lastWaits = lastWaits.filter { (.zero ..< .seconds(30)).contains($1.at.duration(to: now)) }
     }
 
     package mutating func close(
@@ -200,8 +246,8 @@ package struct AlertMachine: Sendable {
             if ending == .deleted { incident[.deleted] = "yes" }
         }
         open[topic] = nil
-        refreshed[incident.id] = nil
-        guard ending == .recovered else { return }
+        (refreshed[incident.id], describedAt[incident.id]) = (nil, nil)
+        guard ending == .recovered, incident.cause == nil else { return }
         let began = incident.isUnstable ? now : incident.since
         recoveries[topic] = (began, incident.healthySince ?? now, incident.isUnstable)
     }

@@ -51,6 +51,8 @@ package struct AlertRenderer {
         case .overdue: localized("OVERDUE", "逾期")
         case .refused, .declarationRefused: localized("REFUSED", "被拒绝")
         case .leftovers: localized("PROCESSES ENDED", "遗留进程被结束")
+        case .unsentMail: localized("MAIL NOT SENT", "邮件未发出")
+        case .decidedAhead: localized("CLOCK WAS AHEAD", "时钟曾超前")
         case .late: localized("LATE", "延迟")
         case .notStarted: localized("NOT STARTED", "未启动")
         case .tooLong: localized("TOO LONG", "运行过久")
@@ -190,6 +192,15 @@ package struct AlertRenderer {
                 )
             case .ended where topic.kind == .leftovers:
                 localized("The job now says what to do with such processes.", "任务现已指明如何处理此类进程。")
+            case .ended where topic.kind == .unsentMail:
+                localized("The job no longer mails that recipient.", "任务已不再向该收件人发送邮件。")
+            case .ended where topic.kind == .timers:
+                localized("The timers were cancelled, and none has succeeded.", "定时器已取消，且没有一个成功。")
+            case .ended where incident[.markedBy] != nil:
+                localized(
+                    "\(incident[.markedBy] ?? "") has marked the run as \(incident[.end] ?? "").",
+                    "\(incident[.markedBy] ?? "") 已将该运行标记为 \(incident[.end] ?? "")。"
+                )
             case .ended where topic.kind == .restore: localized("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
                 localized(

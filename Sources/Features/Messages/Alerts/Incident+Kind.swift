@@ -20,6 +20,8 @@ extension Incident {
         case refused
         /// A run succeeded, but Rota ended some of its processes without being asked to.
         case leftovers
+        /// A run's output could not be mailed to one of the job's `mailto` recipients.
+        case unsentMail = "unsent-mail"
         case noWorker = "no-worker"
         /// The jobs that an app's worker declared were refused.
         case declarationRefused = "declaration-refused"
@@ -46,6 +48,8 @@ extension Incident {
         case valueMissing = "value-missing"
         /// Restoring a backup dropped pending work.
         case restore
+        /// Future times of jobs are already decided, because a clock was ahead.
+        case decidedAhead = "decided-ahead"
     }
 }
 
@@ -63,14 +67,14 @@ extension Incident.Kind {
     package var subject: Subject {
         switch self {
         case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late, .timers,
-            .overdue, .refused, .leftovers, .succeeded, .killed:
+            .overdue, .refused, .leftovers, .unsentMail, .succeeded, .killed:
             .job
         case .noWorker, .declarationRefused: .app
         case .channelTrouble: .channel
         case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull, .endsLate,
             .checkFailed, .memberTrouble:
             .member
-        case .storeTrouble, .notifierTrouble, .valueMissing, .restore: .cluster
+        case .storeTrouble, .notifierTrouble, .valueMissing, .restore, .decidedAhead: .cluster
         }
     }
 
@@ -83,23 +87,18 @@ extension Incident.Kind {
     /// Another kind that implicitly subscribes a policy to this one.
     var impliedBy: Self? {
         [
-            .timers: .failed, .refused: .failed, .leftovers: .failed,
-            .declarationRefused: .noWorker,
-            .overdue: .notStarted, .restore: .notStarted, .checkFailed: .nodeDown,
+            .timers: .failed, .refused: .failed, .leftovers: .failed, .unsentMail: .failed,
+            .valueMissing: .failed, .declarationRefused: .noWorker,
+            .overdue: .notStarted, .restore: .notStarted, .decidedAhead: .notStarted,
+            .checkFailed: .nodeDown, .memberTrouble: .nodeDown, .notifierTrouble: .channelTrouble,
         ][self]
     }
 
-    /// Whether a policy may name this kind; the others are implied, or detected only by masters.
-    private var isSubscribable: Bool {
-        ![
-            .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .notifierTrouble,
-            .valueMissing, .restore, .leftovers,
-        ]
-        .contains(self)
-    }
+    /// Whether a policy may name this kind; it receives the others with the one that implies them.
+    private var isSubscribable: Bool { impliedBy == nil || self == .timers }
 
     /// Whether this kind is only a warning, meaning that no work has been lost yet.
-    var isWarning: Bool { [.approval, .tooLong, .late, .diskFull].contains(self) }
+    var isWarning: Bool { [.approval, .tooLong, .late, .diskFull, .memberTrouble].contains(self) }
 
     /// How long the subject must stay healthy before the incident closes.
     var settleTime: Duration { subject == .member || self == .storeTrouble ? .seconds(60) : .zero }
@@ -118,6 +117,7 @@ extension Incident.Kind {
         case .late: [.notStarted, .noNode, .overdue]
         case .notStarted: [.noNode]
         case .endsLate, .listDiverged: [.sessionLost]
+        case .memberTrouble: [.nodeDown, .clockOff, .listDiverged, .checkFailed]
         default: []
         }
     }

@@ -60,6 +60,8 @@ package struct Incident: Equatable, Sendable {
     package static let storeSubject = "store"
     /// The subject of the incident raised when no node is alive.
     package static let nodesSubject = "all nodes"
+    /// The subject of the incident raised when the notifier has stalled, by its former name.
+    package static let notifierSubject = "courier"
     /// The subject of the incident raised when events were removed before the notifier read them.
     package static let eventsSubject = "run events"
 
@@ -91,8 +93,11 @@ package struct Incident: Equatable, Sendable {
     package internal(set) var isPaused = false
     /// The topic of the incident that caused this one, and whose alert inhibits this one's.
     package var cause: Topic?
-    /// The fencing token of the latest failure of each schedule that has not succeeded since.
+    /// The fencing token of the latest failure of each schedule that has not succeeded since, or
+    /// the recipients whose last mail was not sent.
     var failures: [String: Int] = [:]
+    /// Whether a run of the job has begun since the problem was last seen; this is not stored.
+    var hasSeenStart = false
     /// Whether PagerDuty has been notified of an acknowledgement.
     var isAcknowledged = false
     /// How many times an alert was repeated because its receipt reported it as undelivered.
@@ -150,6 +155,25 @@ package struct Incident: Equatable, Sendable {
         return incident
     }
 
+    /// Whether the incident is about a start that was not made, and no run has begun since.
+    package var awaitsStart: Bool { self[.instant] != nil && self[.run] == nil && !hasSeenStart }
+
+    /// Sets the reason, with its code and values.
+    package mutating func describe(_ reason: Reason) {
+        facts[Self.reasonFact] = reason.text.truncated(to: 600)
+        codedReason = reason.asValue
+    }
+
+    /// Replaces the times that a clock wrote while it was ahead by `now`.
+    mutating func dropTimesAhead(of now: Instant) {
+        func corrected(_ time: Instant) -> Instant { time.isAhead(of: now) ? now : time }
+        (since, last) = (corrected(since), corrected(last))
+        (healthySince, lastCauseAt) = (healthySince.map(corrected), lastCauseAt.map(corrected))
+        progress = progress.mapValues { modified($0) { $0.notifiedAt = corrected($0.notifiedAt) } }
+        let overlap = self[.overlap].flatMap(Instant.init(rfc3339:))
+        if overlap?.isAhead(of: now) == true { self[.overlap] = now.description }
+    }
+
     /// The id under which masters showed the incident before it was stored.
     var provisionalID: String { Self.id(of: topic, [""]) }
 
@@ -180,6 +204,8 @@ extension Incident {
         case cut
         /// The run's final state, if the incident closed because the run ended.
         case end
+        /// Who has recorded that outcome by hand.
+        case markedBy = "marked_by"
         /// Present if ``ending`` is `deleted`, for compatibility with 0.2.0 notifiers.
         case deleted
     }

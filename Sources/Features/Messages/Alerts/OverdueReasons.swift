@@ -11,8 +11,8 @@ package final class OverdueReasons: Catalogue {
     package let start = Sentence<Instant, Reason?, String>(
         "overdue-start",
         """
-        the job's run for {time} is due but has not started[[, because {cause}||, for no known \
-        reason]]; see rota why {job} --at {time} and rota doctor
+        the job's run for {time} is due but has not started[[: it is waiting {cause}]]; see rota \
+        why {job} --at {time}
         """
     )
     package let kill = Sentence<RunID, String, Instant?>(
@@ -61,13 +61,35 @@ package final class OverdueReasons: Catalogue {
         window show {window})[[: {cause}]]
         """
     )
-    package let slotsBusy = PlainSentence(
-        "overdue-slots-busy",
-        "no eligible node has a free slot"
+    package let late = Sentence<Instant, Reason, String>(
+        "start-late-waiting",
+        "it was due at {due}, and is waiting {wait}; see rota why {job} --at {due}"
+    )
+    package let skippedAfterWait = Sentence<Instant, String, Reason, String>(
+        "skipped-after-wait",
+        "{at} was skipped ({why}) after waiting {wait}; see rota why {job} --at {at}"
+    )
+    package let firstPing = Sentence<Instant, String>(
+        "overdue-first-ping",
+        """
+        the job has never been pinged, although its first ping was due at {due}; rota job show \
+        {job} has the address
+        """
+    )
+    package let decidedAhead = Sentence<[String], Int?, Instant>(
+        "jobs-decided-ahead",
+        """
+        the times of {jobs}[[ and {more} more]] are decided until {until}, because a clock was \
+        ahead then or is behind now; check the clock before you reopen them
+        """
+    )
+    package let mailNotSent = Sentence<String, String>(
+        "mail-not-sent",
+        "a run's output could not be mailed to {recipient}: {error}"
     )
     package let returned = Sentence<Reason?>(
         "overdue-given-back",
-        "nodes keep claiming the run and releasing it without starting it[[ ({why})]]"
+        "for a node that can start it: nodes keep claiming the run and releasing it[[ ({why})]]"
     )
     package let timersFailed = Sentence<Int, Reason?>(
         "timers-failed",

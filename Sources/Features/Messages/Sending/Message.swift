@@ -86,6 +86,8 @@ package struct Message: Equatable, Sendable {
     package var isTest = false
     /// Whether it is given up after an attempt that may have delivered it.
     package var isSentOnce = false
+    /// Whether it carries a run's output to a `mailto` recipient of its job.
+    package var isRunOutput = false
     package var state = State.waiting
     package var due: Instant
     package var tries = 0
@@ -200,6 +202,7 @@ extension Message: Document {
         Field("private", \.isPrivate, .flag, help: "Whether the text is deleted after sending."),
         Field("test", \.isTest, .flag, help: "Whether this is a test message."),
         Field("once", \.isSentOnce, .flag, help: "Whether its job has `node_loss: never`."),
+        Field("mailto", \.isRunOutput, .flag, help: "Whether it is sent because of `mailto`."),
     ]
 
     private static let progress: [Field<Self>] = [

@@ -21,8 +21,23 @@ package struct Obligation: Sendable {
         case podRequest(RunID, error: String)
         /// Record a failed run for a job whose pings have stopped.
         case missingPing(UID)
+        /// Receive the first ping of a job, which was due at this time.
+        case firstPing(UID, Instant)
         /// Start the runs that were missed during a maintenance window.
         case catchUp(window: String)
+
+        /// The groups of work of which only a limited number are tracked.
+        enum Kind { case scheduledTime, start, run, ping, catchUp }
+
+        var kind: Kind {
+            switch self {
+            case .scheduledTime: .scheduledTime
+            case .start: .start
+            case .kill, .timeout, .takeover, .podDeletion, .podRequest: .run
+            case .missingPing, .firstPing: .ping
+            case .catchUp: .catchUp
+            }
+        }
     }
 
     package let work: Work
@@ -44,6 +59,7 @@ package struct Obligation: Sendable {
         self.cause = cause
         if case .scheduledTime(let key) = work { time = key.scheduledTime }
         if case .start(let key) = work { time = key.scheduledTime }
+        if case .firstPing(_, let due) = work { time = due }
     }
 
     /// Creates the obligation that the unfinished `run` had missed by `cutoff`, if any.
@@ -83,7 +99,7 @@ package struct Obligation: Sendable {
         switch work {
         case .kill(let run), .timeout(let run), .takeover(let run), .podDeletion(let run, _): run
         case .podRequest(let run, _): run
-        case .scheduledTime, .start, .missingPing, .catchUp: nil
+        case .scheduledTime, .start, .missingPing, .firstPing, .catchUp: nil
         }
     }
 
@@ -107,6 +123,7 @@ package struct Obligation: Sendable {
         case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name, time)
         case .podRequest(let run, let error): texts.podRequest(run, error, job.name, time)
         case .missingPing: texts.missingPing()
+        case .firstPing(_, let due): texts.firstPing(due, job.name)
         case .catchUp(let window): texts.catchUp(window, cause)
         }
     }

@@ -1,12 +1,10 @@
 // Finds past-due work, excluding intentional waits.
 
-internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages
 internal import Operations
-internal import Verdicts
 internal import Vocabulary
 
 /// Finds obligations for one health scan: starts, kills and other actions that are overdue.
@@ -17,7 +15,6 @@ struct ObligationFinder {
     private static let giveBackLimit = 5
 
     private let host: any NotifierHost
-    private let members: [Member]
     /// The work that the previous scan found overdue.
     private let former: Set<Obligation.Work>
     private let formerByJob: [UID: [Obligation]]
@@ -26,85 +23,46 @@ struct ObligationFinder {
     private let now: Instant
     /// Work that became due after this time is too recent to examine.
     private let cutoff: Instant
-    private var blockers: BlockerFinder
 
     /// Creates a finder; `former` is the last scan's result; `listed` jobs have overdue incidents.
     init(
         _ host: any NotifierHost,
-        among members: [Member],
         following former: [Obligation],
         listed: Set<ObjectKey>,
         at now: Instant
     ) {
         self.host = host
-        self.members = members
         self.former = Set(former.map(\.work))
         formerByJob = Dictionary(grouping: former, by: \.uid)
         self.listed = listed
         self.now = now
         cutoff = now - host.timings.obligationDelay
-        blockers = host.blockerFinder(host.operations.editor, among: members)
     }
 
     /// Returns all overdue starts and catch-ups, and overdue work of the snapshot's jobs and runs.
-    mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
+    func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
-            try await overdueStarts() + overdueSchedules(snapshot.jobs)
-            + repeatedGiveBacks(snapshot.jobs)
-            + overdueRuns(snapshot.runs.map(\.run)) + stuckCatchUps() + missingPings(snapshot.jobs)
-        return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
+            try await snapshot.jobs.flatMap { $0.obligations(by: cutoff) }
+            + repeatedGiveBacks(snapshot.jobs) + overdueRuns(snapshot.runs.map(\.run))
+            + stuckCatchUps()
+            + snapshot.jobs.compactMap { job in job.missingPing.flatMap { job.obligation($0) } }
+        let owed = all.filter {
+            !$0.isExcused || former.contains($0.work) && listed.contains($0.job)
+        }
+        return Dictionary(grouping: owed, by: \.work.kind).values.flatMap {
+            tenantSample(of: $0) { ($0.job, $0.work) }
+        }
     }
 
-    /// Finds overdue starts; the store returns only those that back-off and `overlap` allow.
-    private mutating func overdueStarts() async throws -> [Obligation] {
-        let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
-        var found: [Obligation] = []
-        for start in tenantSample(of: due, by: { ($0.name, .start($0.key)) }) {
-            guard let job = try await blockers.job(start.name)?.job,
-                !(job.isPaused(at: now) && start.cause.waitsInPause)
-            else { continue }
-            let uid = start.key.job
-            var due = try await dueStart(start.key, start.cause, of: start.name, job.spec)
-            if !due.obligation(among: members, by: cutoff).isExcused {
-                due.isJobRunning = try await !blockers.isIdle(uid)
-                if job.spec.flow.shards != nil {
-                    due.hasWaitingShards = try await host.store.waitingTriggers(of: uid).contains(
-                        where: \.cause.isShard
-                    )
-                }
-                if !job.spec.isFollower, !job.links.followers.isEmpty,
-                    case .chainBusy(let other)? = try await host.store.applyFlowOrder(
-                        .checkChainIdle(uid),
-                        posting: []
-                    ).blocker
-                {
-                    due.timeInChain = other
-                }
-            }
-            found.append(due.obligation(among: members, by: cutoff))
-        }
-        return found
-    }
-
-    private mutating func overdueSchedules(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
-        let due = jobs.compactMap { job in
-            (stillUnclaimed(job) ?? job.unclaimed).flatMap {
-                $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, scheduledTime: $0)) : nil
-            }
-        }
-        var found: [Obligation] = []
-        for (job, key) in tenantSample(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
-            guard let spec = job.spec else { continue }
-            let start = try await dueStart(key, nil, of: job.key, spec)
-            found.append(start.obligation(among: members, by: cutoff))
-        }
-        return found
+    /// Some of the jobs whose starts the store would allow, and that have long been due.
+    func jobsToDiagnose(among due: [Trigger]) -> [UID] {
+        tenantSample(of: due.filter { $0.notBefore <= cutoff }) { ($0.name, .start($0.key)) }
+            .map(\.key.job)
     }
 
     /// The scheduled time from the last scan if still unclaimed, even after a schedule edit.
-    private func stillUnclaimed(_ job: JobSnapshot) -> Instant? {
-        guard !job.isPaused, let cursor = job.cursor else { return nil }
-        for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
+    func stillUnclaimed(of job: UID, after cursor: Instant) -> Instant? {
+        for case .scheduledTime(let key) in formerByJob[job, default: []].map(\.work)
         where cursor < key.scheduledTime {
             return key.scheduledTime
         }
@@ -165,40 +123,28 @@ struct ObligationFinder {
                 return owed ?? formerByJob[uid]?.first { $0.work == .timeout(run.id) }
             }
         }
-        return tenantSample(of: found) { ($0.job, $0.work) }
-    }
-
-    private func missingPings(_ jobs: [JobSnapshot]) -> [Obligation] {
-        let found = jobs.filter(\.isPingMissing).compactMap { $0.obligation(.missingPing($0.uid)) }
-        return tenantSample(of: found) { ($0.job, $0.work) }
-    }
-
-    private mutating func stuckCatchUps() async throws -> [Obligation] {
-        var found: [Obligation] = []
-        for (window, name, cause) in try await host.operations.windows.stuckCatchUps() {
-            guard let (uid, job) = try await blockers.job(name) else { continue }
-            // Without an obstacle, the job may just be waiting for its upstream jobs.
-            guard cause != nil || job.spec.flow.after.isEmpty else { continue }
-            found.append(
-                Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: cause)
-            )
-        }
         return found
     }
 
-    private mutating func dueStart(
-        _ key: RunKey,
-        _ cause: Cause?,
-        of job: ObjectKey,
-        _ spec: JobSpec
-    ) async throws -> DueStart {
-        var start = DueStart(key, cause, of: job, spec)
-        start.blocker = try await blockers.blocker(of: job)
-        if case .rateLimitedPool(let name, _)? = start.blocker {
-            let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
-            start.rateLimitedUntil = try await host.store.pacedUntil(of: pool, at: now)
+    private func stuckCatchUps() async throws -> [Obligation] {
+        var found: [Obligation] = []
+        for (window, name, cause) in try await host.operations.windows.stuckCatchUps() {
+            guard let record = try await host.replica.record(name), let job = record.validJob else {
+                continue
+            }
+            // Without an obstacle, the job may just be waiting for its upstream jobs.
+            guard cause != nil || job.spec.flow.after.isEmpty else { continue }
+            found.append(
+                Obligation(
+                    .catchUp(window: window),
+                    of: name,
+                    uid: record.uid,
+                    job.spec,
+                    cause: cause
+                )
+            )
         }
-        return start
+        return found
     }
 
     /// Limits `items` per tenant: previously found ones first, then a random sample for fairness.

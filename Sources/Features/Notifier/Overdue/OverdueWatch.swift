@@ -14,6 +14,8 @@ struct OverdueWatch {
     private let threshold: Duration
     /// How long each piece of work has appeared, unexcused, in consecutive scans.
     private var ages: [Obligation.Work: Duration] = [:]
+    /// The incidents whose start waits no longer; an event may yet show that it has begun.
+    private var gone: Set<Incident.Topic> = []
     private var watchedFor = Duration.zero
     private var lastScan: Instant?
 
@@ -46,13 +48,19 @@ struct OverdueWatch {
             incident.job = first.uid
             incident[.run] = first.run?.text
             incident[.instant] = first.time?.description
-            alerts.raise(incident, because: first.reason, causes: [first.reason.code], at: now)
+            alerts.raise(
+                wait: incident,
+                because: first.reason,
+                causes: [first.reason.code],
+                at: now
+            )
         }
         // A new notifier keeps inherited incidents open until it has watched long enough to judge.
         let listed = Set(
             (watchedFor < threshold * 2 ? obligations : overdue + obligations.filter(\.isExcused))
                 .map(\.job)
         )
+        let wereGone = exchange(&gone, with: [])
         for topic in alerts.open.keys
         where topic.kind == .overdue && topic.job.map(listed.contains) != true {
             let uid = alerts[topic]?.job
@@ -61,8 +69,13 @@ struct OverdueWatch {
                 alerts.close(topic, as: .deleted, at: now)
             } else if alerts[topic]?.isPaused == true {
                 alerts.close(topic, as: .paused, at: now)
-            } else {
+            } else if alerts[topic]?.awaitsStart != true {
                 alerts.recover(topic, at: now)
+            } else if wereGone.contains(topic) {
+                // The start was cancelled or skipped.
+                alerts.close(topic, as: .ended, at: now)
+            } else {
+                gone.insert(topic)
             }
         }
     }

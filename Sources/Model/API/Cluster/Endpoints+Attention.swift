@@ -79,7 +79,7 @@ package struct AttentionView: PayloadStruct {
                 case .failed, .lost, .leftovers, .succeeded, .killed: .failing
                 case .noNode: .homeless
                 case .unreadable: .unreadable
-                case .notStarted, .late, .tooLong, .overdue, .refused: .waiting
+                case .notStarted, .late, .tooLong, .overdue, .refused, .decidedAhead: .waiting
                 case .approval: .approval
                 case .timers: .timers
                 case .noWorker, .declarationRefused: .worker
@@ -88,7 +88,7 @@ package struct AttentionView: PayloadStruct {
                     .memberTrouble:
                     .member
                 case .storeTrouble: .store
-                case .channelTrouble, .notifierTrouble: .messages
+                case .channelTrouble, .notifierTrouble, .unsentMail: .messages
                 case .valueMissing: .sealed
                 case .restore: .restore
                 }
@@ -122,6 +122,7 @@ package struct AttentionView: PayloadStruct {
     package var approval: RunView.Approval?
     package var scheduledTime: Instant?
     package var causeKey: String?
+    package var cause: OpenEnum<Incident.Kind>?
     package var jobs: [String] = []
     package var channel: String?
 
@@ -237,6 +238,11 @@ package struct AttentionView: PayloadStruct {
                 \.causeKey,
                 "An opaque key that problems with the same cause share; only in `/v1/attention`.",
                 as: "9f3c1a"
+            ),
+            .optional(
+                "cause",
+                \.cause,
+                "The kind of the incident that has caused this one, if known."
             ),
         ]
     )

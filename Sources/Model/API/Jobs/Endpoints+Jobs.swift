@@ -45,6 +45,11 @@ extension Endpoints {
         "/v1/jobs/{name}:resume",
         "Resumes a job, or ends one of its pauses"
     )
+    package static let reopenJob = Endpoint<String, DryRunQuery, Nothing, JobView>(
+        method: .post,
+        "/v1/jobs/{name}:reopen",
+        "Lets a job's times run that were skipped while a clock was ahead"
+    )
 }
 
 /// A page of jobs.

@@ -25,7 +25,22 @@ extension Job: Document {
         ),
         Field("links", \.links, JobLinks.lenient, help: "The job's upstream and downstream jobs.")
             .encoded { !$0.links.isEmpty },
+        Field(
+            "decided_ahead",
+            \.decidedAhead,
+            .list(of: .document, count: .max),
+            help: "The future times that were run or skipped while a clock was ahead."
+        ),
         .applySet(\.applySet),
+    ])
+}
+
+extension TimeRange: Document {
+    package static let blank = Self(after: .epoch, through: .epoch)
+
+    package static let table = FieldTable<Self>([
+        Field("after", \.after, .instant, help: "The range's start, exclusive.").required(),
+        Field("through", \.through, .instant, help: "The range's end, inclusive.").required(),
     ])
 }
 

@@ -22,6 +22,22 @@ extension EtcdLeaseStore {
         }
     }
 
+    package func dryRunClaims(_ query: ClaimQuery) async throws(StoreError) -> ClaimDryRun {
+        try await ready()
+        var slice = slice()
+        // This finds long backlogs in the cache, whereas a read for each job would not.
+        slice.revision = try await loadAllWaiting(into: &slice)
+        try await load(jobs: query.jobs.sorted(), into: &slice)
+        let quotas = try await read([quotaRange], at: slice.revision).responses[0]
+        try await loadQuotas(quotas, at: slice.revision, into: &slice)
+        while true {
+            var trial = slice.model
+            let result = trial.dryRunClaims(query, at: gateway.clock)
+            guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
+            try await load(missing, hasStarts: true, into: &slice)
+        }
+    }
+
     /// Atomically writes the changes from `slice` to `model`, and the key-value records `writes`.
     ///
     /// The outcome of `request` is stored too, to answer retries. On a conflict nothing is written,
@@ -70,6 +86,7 @@ extension EtcdLeaseStore {
     /// Loads `facts`, the records that the rules found missing, usually in two round trips.
     private func load(
         _ facts: Set<FlowDataKey>,
+        hasStarts: Bool = false,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let names = facts.ledgerKeys
@@ -79,7 +96,8 @@ extension EtcdLeaseStore {
         var ranges = slice.isInFlow ? [] : [reservationRange]
         ranges += names.map { .one(keys.ledger($0)) }
         ranges += jobs.map { .all(under: keys.job($0)) }
-        ranges += works.map { .all(under: keys.waiting(of: $0)) }
+        let starts: [KeyRange] = hasStarts ? [] : works.map { .all(under: keys.waiting(of: $0)) }
+        ranges += starts
         ranges += pasts.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
         var responses = try await read(ranges, at: slice.revision).responses[...]
         func next(_ count: Int) -> [RangeResponse] {
@@ -89,7 +107,7 @@ extension EtcdLeaseStore {
         if !slice.isInFlow { slice.reservations = next(1).flatMap(\.entries).map(Reservation.init) }
         slice.add(ledger: names, next(names.count))
         try add(jobs, next(jobs.count), in: &slice)
-        for entry in next(works.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
+        for entry in next(starts.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
         var runs: [RunID] = []
         for job in works { runs += try await openRuns(of: job, in: slice) }
         for ((job, wanted), page) in zip(pasts, next(pasts.count)) {

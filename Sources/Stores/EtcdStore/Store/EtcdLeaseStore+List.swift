@@ -229,14 +229,21 @@ extension EtcdSlice {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
             operations.append(.put(keys.policy(entry.key), entry.value.policyValue.bytes))
-            if var cursor = storedJobs[entry.key]?.cursor, cursor.fence < entry.value.fence {
-                // Only a rename raises the fencing token, and then the commit compares the cursor.
-                cursor.fence = entry.value.fence
+            if var cursor = storedJobs[entry.key]?.cursor,
+                cursor.fence < entry.value.fence || cursor.at > entry.value.at
+            {
+                // Only a rename or a reopening gets here, and then the commit compares the cursor.
+                (cursor.fence, cursor.at) = (entry.value.fence, entry.value.at)
                 operations.append(.put(keys.cursor(entry.key), cursor.bytes))
             }
             guard entry.isNew else { continue }
             let cursor = CursorValue(at: entry.value.at, fence: entry.value.fence)
             operations.append(.put(keys.cursor(entry.key), cursor.bytes))
+        }
+        operations += delta.removedSkips.map { gone in
+            let start = keys.skip(of: gone.job, through: gone.times.after).successor
+            let end = keys.skip(of: gone.job, through: gone.times.through).successor
+            return .deleteAll(KeyRange(start: start, end: end.bytes))
         }
         operations += delta.skips.map {
             .put(keys.skip(of: $0.job, through: $0.skip.range.through), $0.skip.bytes)

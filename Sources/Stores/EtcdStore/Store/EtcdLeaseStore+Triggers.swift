@@ -126,33 +126,6 @@ extension EtcdLeaseStore {
         return slice.model.triggerOutlook(perJob: bounded(limit), at: now)
     }
 
-    /// Loads the triggers listed in `entries`, a page of the index by due time, and their jobs.
-    private func load(
-        due entries: [KeyEntry],
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
-        var lookupKeys: [EtcdKey] = []
-        var jobs: Set<UID> = []
-        for entry in entries {
-            let uid = UID(String(decoding: entry.value, as: UTF8.self))
-            let id = try decoding("the index of triggers") {
-                TriggerID(try keys.lastNumber(entry.key))
-            }
-            lookupKeys.append(keys.waiting(id, of: uid))
-            if slice.storedJobs[uid] == nil { jobs.insert(uid) }
-        }
-        let order = jobs.sorted()
-        let jobReads = order.map { KeyRange.all(under: keys.job($0)) }
-        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: slice.revision)
-            .responses
-        for (uid, response) in zip(order, responses) {
-            try decoding("job \(uid)") { try slice.add(job: uid, response) }
-        }
-        for response in responses[jobReads.count...] {
-            if let entry = response.entries.first { try add(waiting: entry, in: &slice) }
-        }
-    }
-
     package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
         try await ready()
         var slice = slice()
@@ -163,24 +136,17 @@ extension EtcdLeaseStore {
     }
 
     package func waitingTriggers(
-        in tenant: String?,
+        _ filter: TriggerFilter,
         limit: Int
-    ) async throws(StoreError) -> [Trigger] {
+    ) async throws(StoreError) -> TriggerPage {
         try await ready()
-        let limit = bounded(limit)
         var slice = slice()
-        var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
-        while true {
-            let page = try await read([range], at: slice.revision)
-            slice.revision = page.revision
-            let entries = page.responses[0].entries
-            try await load(due: entries, into: &slice)
-            let found = slice.model.waitingTriggers(in: tenant, limit: limit)
-            guard found.count < limit, page.responses[0].hasMore, let last = entries.last else {
-                return found
-            }
-            range.start = last.key.successor
-        }
+        slice.revision = try await loadAllWaiting(into: &slice)
+        let all = slice.model.waitingTriggers(filter, limit: .max).triggers
+        // A race with the deletion of a job may have left one of its triggers behind.
+        try await load(jobs: Set(all.map(\.key.job)).sorted(), into: &slice)
+        let live = all.filter { slice.model.jobs[$0.key.job]?.cursor.isDeleted != true }
+        return TriggerPage(live, limit: bounded(limit))
     }
 
     package func cancel(

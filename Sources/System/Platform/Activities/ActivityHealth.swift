@@ -22,6 +22,8 @@ package struct ActivityHealth: Sendable {
         let first: MonotonicInstant
         let last: MonotonicInstant
         let error: String
+        /// The jobs for which the activity has failed, and not succeeded since.
+        var jobs: Set<UID>
     }
 
     /// How long a failed store call still counts as failing if it is not retried.
@@ -47,15 +49,37 @@ package struct ActivityHealth: Sendable {
         return tickets
     }
 
-    package mutating func end(_ ticket: Int, error: String?, at now: MonotonicInstant) {
+    /// Records the end of an activity, which was done for `jobs` if it concerns particular ones.
+    ///
+    /// A success for other jobs does not end a series of failures.
+    package mutating func end(
+        _ ticket: Int,
+        error: String?,
+        jobs: () -> [UID] = { [] },
+        at now: MonotonicInstant
+    ) {
         guard let activity = running.removeValue(forKey: ticket)?.activity else { return }
+        let former = streaks.isEmpty ? nil : streak(of: activity, at: now)
         guard let error else {
-            if !streaks.isEmpty { streaks[activity] = nil }
+            guard !streaks.isEmpty else { return }
+            let rest = former.map { streak in modified(streak) { $0.jobs.subtract(jobs()) } }
+            streaks[activity] = rest?.jobs.isEmpty == false ? rest : nil
             return
         }
         failureCounts[activity, default: 0] += 1
-        let first = streak(of: activity, at: now)?.first ?? now
-        streaks[activity] = Streak(first: first, last: now, error: error)
+        let failed = former?.jobs.union(jobs()) ?? Set(jobs())
+        streaks[activity] = Streak(
+            first: former?.first ?? now,
+            last: now,
+            error: error,
+            jobs: failed
+        )
+    }
+
+    /// The newest error of a call to the store that has not succeeded since.
+    package func lastStoreError(at now: MonotonicInstant) -> String? {
+        let calls = streaks.keys.filter { if case .storeCall = $0 { true } else { false } }
+        return calls.compactMap { streak(of: $0, at: now) }.max { $0.last < $1.last }?.error
     }
 
     /// The activities that have kept failing for at least the threshold, or are overdue to finish.

@@ -1,7 +1,7 @@
 // Runs and monitors the periodic work of a node or master.
 
 internal import Synchronization
-internal import Vocabulary
+package import Vocabulary
 
 /// Runs background loops, and tracks their health and that of store calls.
 ///
@@ -28,6 +28,11 @@ package final class ActivityMonitor: Sendable {
         health.withLock { $0.failures(at: SystemClock.monotonic) }
     }
 
+    /// The newest error of a call to the store that has not succeeded since.
+    package var lastStoreError: String? {
+        health.withLock { $0.lastStoreError(at: SystemClock.monotonic) }
+    }
+
     package var failureCounts: [Activity: Int] { health.withLock(\.failureCounts) }
 
     /// Records the start of `activity`, and returns the ticket to pass to ``end(_:error:)``.
@@ -37,8 +42,8 @@ package final class ActivityMonitor: Sendable {
         health.withLock { $0.begin(activity, isSlow: isSlow, at: SystemClock.monotonic) }
     }
 
-    package func end(_ ticket: Int, error: String? = nil) {
-        health.withLock { $0.end(ticket, error: error, at: SystemClock.monotonic) }
+    package func end(_ ticket: Int, error: String? = nil, jobs: () -> [UID] = { [] }) {
+        health.withLock { $0.end(ticket, error: error, jobs: jobs, at: SystemClock.monotonic) }
     }
 
     /// Calls `pass` after each `interval` until the task is cancelled, logging and counting errors.

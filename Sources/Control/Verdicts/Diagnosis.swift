@@ -1,0 +1,134 @@
+// The one answer to why a piece of work has not started.
+
+package import LockLease
+package import Vocabulary
+internal import Manifests
+
+/// Why one piece of a job's work has not started; ``JobWaits`` makes it.
+///
+/// `rota why`, the lists of waiting starts, the status and the alerts all word this value.
+package struct Diagnosis: Equatable, Sendable {
+    package enum Work: Equatable, Sendable {
+        /// A time of the job's schedule that was neither run nor skipped.
+        case scheduledTime(Instant)
+        case start(Trigger)
+        /// The timers that are due since this time, and need a worker with `build` or later.
+        case timers(since: Instant, build: Int = 0)
+        /// The ping that a job outside Rota should have sent at this time.
+        case ping(Instant)
+    }
+
+    package enum Obstacle: Equatable, Sendable {
+        /// The store would refuse a claim.
+        case refused(ClaimRefusal)
+        /// No node is eligible; the value gives each node's reason, or is `nil` without nodes.
+        case noNode(Reason?)
+        case noWorker(app: String)
+        case noBuild(app: String, Int)
+        /// The one node that may run this shard is not eligible.
+        case ineligibleOwner(NodeName, Reason?)
+        case busySlots(SlotUse)
+        case busyWorkers(app: String, handler: String)
+        /// Earlier times of the same backfill have yet to start.
+        case earlierBackfill
+        case missingPing
+        /// Nothing holds the work back, so this node should claim it; `error` is its last one.
+        case unclaimed(NodeName, error: Reason?)
+    }
+
+    package let work: Work
+    package let obstacle: Obstacle
+    /// Since when neither its time, a pause nor a cooldown has held the work back.
+    package let since: Instant
+    /// Whether somebody has asked for this wait, or another kind of incident reports it.
+    package let isExpected: Bool
+
+    /// The scheduled time that the work belongs to.
+    package var scheduledTime: Instant {
+        switch work {
+        case .scheduledTime(let time), .timers(let time, _), .ping(let time): time
+        case .start(let start): start.key.scheduledTime
+        }
+    }
+
+    package var start: Trigger? { if case .start(let start) = work { start } else { nil } }
+
+    package var lacksNode: Bool {
+        switch obstacle {
+        case .noNode, .noWorker: true
+        default: false
+        }
+    }
+
+    /// Whether the work is simply about to be claimed.
+    package var isImminent: Bool { if case .unclaimed(_, nil) = obstacle { true } else { false } }
+
+    /// The obstacle in words that follow "waiting".
+    package var reason: Reason {
+        let waits = Reasons.waits
+        switch obstacle {
+        case .refused(let refusal): return refusal.reason(for: start)
+        case .noNode(let nodes): return waits.awaitsEligibleNode(nodes)
+        case .noWorker(let app): return waits.awaitsWorker(app)
+        case .noBuild(let app, let build): return waits.awaitsBuild(app, build)
+        case .busySlots(let use): return use.reason
+        case .busyWorkers(let app, let handler): return waits.awaitsFreeWorker(app, handler)
+        case .earlierBackfill: return ClaimRefusal.othersFirst.reason(for: start)
+        case .missingPing: return waits.awaitsPing()
+        case .ineligibleOwner(let node, let why), .unclaimed(let node, let why):
+            let shard = start.flatMap { $0.cause.isShard ? $0.key.shard.description : nil }
+            let wait = shard.map { waits.awaitsShard(node, $0) } ?? waits.awaitsNode(node)
+            return why.map { waits.awaitsTroubledNode(wait, node, $0) } ?? wait
+        }
+    }
+}
+
+extension ClaimRefusal {
+    /// The refusal of `start`, or of other work for `nil`, in words that follow "waiting".
+    package func reason(for start: Trigger?) -> Reason {
+        let waits = Reasons.waits
+        return switch self {
+        case .paused: waits.awaitsResume()
+        case .notDue: start?.timeReason ?? waits.awaitsNode(nil)
+        case .overlap, .othersFirst, .otherNode: start?.turnReason ?? waits.awaitsRun(nil)
+        case .noNodes: waits.awaitsEligibleNode(nil)
+        case .cooldown(let end): waits.awaitsCooldown(end)
+        case .busyChain(let time): waits.awaitsChain(time)
+        case .fullPool(let name, let limit): waits.awaitsPool(name, limit)
+        case .reservedPool(let name, let limit): waits.awaitsPoolTurn(name, limit)
+        case .poolRate(let name, let rate, _): waits.awaitsRate(name, rate.description)
+        case .runningQuota(let limit): waits.awaitsQuota(Quota.running.rawValue, limit)
+        case .startsQuota(let limit): waits.awaitsQuota(Quota.starts.rawValue, limit)
+        case .timerShare(let share, let limit): waits.awaitsTimerShare(share, limit)
+        }
+    }
+}
+
+extension Trigger {
+    /// What this start was queued to wait for, for a start that the store no longer has.
+    package func formerWait(at now: Instant) -> Reason { notBefore > now ? timeReason : turnReason }
+
+    fileprivate var timeReason: Reason {
+        switch cause {
+        case .schedule, .catchUp, .queued, .replacement: Reasons.waits.awaitsCooldown(notBefore)
+        case .after: Reasons.waits.awaitsPrecondition(notBefore)
+        case .retry, .nodeLoss: Reasons.waits.awaitsRetry(notBefore, key.attempt)
+        case .manual, .backfill, .shard, .timer: Reasons.waits.awaitsTime(notBefore)
+        }
+    }
+
+    fileprivate var turnReason: Reason {
+        switch cause {
+        case .queued, .replacement, .catchUp: Reasons.waits.awaitsRun(cause.word)
+        case .retry, .nodeLoss: Reasons.waits.awaitsRetryTurn(key.attempt)
+        case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
+        case .shard(let node): Reasons.waits.awaitsShard(node, key.shard.description)
+        case .schedule, .manual, .after, .timer: Reasons.waits.awaitsRun(nil)
+        }
+    }
+}
+
+extension Cause {
+    /// Whether many starts of this cause are queued at once, so that most of them wait.
+    package var isExpectedToQueue: Bool { isBackfill || isShard }
+}

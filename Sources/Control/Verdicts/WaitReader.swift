@@ -1,0 +1,100 @@
+// Reads the facts from which waiting work is diagnosed.
+
+package import Gossip
+package import JobList
+package import LockLease
+package import Vocabulary
+internal import Manifests
+internal import Operations
+
+/// Builds ``JobWaits`` from one dry run of the store, and decides nothing itself.
+package struct WaitReader {
+    private let store: any LeaseStore
+    private let replica: Replica
+    private var nodes: NodeFacts
+
+    /// Creates a reader; without `namesJobs`, a diagnosis names no other job.
+    package init(store: any LeaseStore, replica: Replica, members: [Member], namesJobs: Bool = true)
+    {
+        self.store = store
+        self.replica = replica
+        nodes = modified(NodeFacts(members)) { $0.namesJobs = namesJobs }
+    }
+
+    /// The facts about those of `jobs` that exist and can be read.
+    package func waits(of jobs: some Sequence<UID>) async throws(Problem) -> [UID: JobWaits] {
+        var known: [UID: (name: ObjectKey, job: Job)] = [:]
+        for uid in Set(jobs) {
+            guard let record = try await replica.object(uid: uid), !record.isDeleted,
+                let job = record.validJob
+            else { continue }
+            known[uid] = (record.key, job)
+        }
+        return try await waits(of: known)
+    }
+
+    /// The facts about `job`, which need not have reached this member's copy of the job list.
+    package func waits(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobWaits? {
+        try await waits(of: [record.uid: (record.key, job)])[record.uid]
+    }
+
+    /// The facts about those of `jobs` that the store has.
+    package func waits(
+        of jobs: [UID: (name: ObjectKey, job: Job)]
+    ) async throws(Problem) -> [UID: JobWaits] {
+        guard !jobs.isEmpty else { return [:] }
+        let timed = jobs.filter { $1.job.spec.timers != nil }
+        let query = ClaimQuery(jobs: Set(jobs.keys), timers: Set(timed.keys))
+        let dryRun = try await convertingErrors { try await store.dryRunClaims(query) }
+        var nodes = nodes
+        let present = Set(nodes.members.filter(\.isPresent).map(\.name))
+        nodes.failedChecks = try await store.healthReports(present: present, at: dryRun.clock)
+            .checks
+        let all = dryRun.jobs.compactMap { uid, answer in
+            jobs[uid].map {
+                JobWaits(
+                    of: $0.name,
+                    uid: uid,
+                    $0.job,
+                    store: answer,
+                    nodes: nodes,
+                    at: dryRun.clock
+                )
+            }
+        }
+        nodes.holders = try await holders(on: Set(all.flatMap(\.fullNodes)))
+        return Dictionary(all.map { waits in (waits.uid, modified(waits) { $0.nodes = nodes }) }) {
+            $1
+        }
+    }
+
+    /// The runs that take slots of `nodes`.
+    private func holders(
+        on nodes: Set<NodeName>
+    ) async throws(Problem) -> [NodeName: [NodeFacts.Holder]] {
+        guard !nodes.isEmpty else { return [:] }
+        let runs = try await convertingErrors {
+            var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
+            for node in nodes { runs += try await store.openRuns { $0.node = node } }
+            return runs
+        }
+        var exempt: Set<UID> = []
+        for job in Set(runs.map(\.key.job)) {
+            let kind = try await replica.jobSpec(of: job)?.task.kind
+            if kind == .worker || kind == .approval { exempt.insert(job) }
+        }
+        return Dictionary(grouping: runs.filter { !exempt.contains($0.key.job) }, by: \.node)
+            .mapValues { $0.map(NodeFacts.Holder.init) }
+    }
+}
+
+extension JobWaits {
+    /// The nodes whose slots a diagnosis of this job may have to describe.
+    fileprivate var fullNodes: [NodeName] {
+        let other: Diagnosis.Work =
+            job.spec.timers == nil ? .scheduledTime(now) : .timers(since: now)
+        return ([other] + store.starts.map { .start($0.trigger) }).compactMap {
+            if case .busySlots(let use) = diagnosis(of: $0).obstacle { use.node } else { nil }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+// Ranges of scheduled times, and times that a wrong clock has written.
+
+/// The times after `after`, up to and including `through`.
+package struct TimeRange: Hashable, Sendable {
+    package var after: Instant
+    package var through: Instant
+
+    package init(after: Instant, through: Instant) { (self.after, self.through) = (after, through) }
+
+    package func contains(_ time: Instant) -> Bool { after < time && time <= through }
+
+    /// The parts of this range that are not in `other`, oldest first.
+    package func without(_ other: Self) -> [Self] {
+        [
+            Self(after: after, through: min(through, other.after)),
+            Self(after: max(after, other.through), through: through),
+        ].filter { $0.after < $0.through }
+    }
+}
+
+extension Instant {
+    /// Whether this record of something past is too far after `now` for clocks that merely differ.
+    package func isAhead(of now: Instant) -> Bool { self > now + .seconds(60) }
+}

@@ -1,0 +1,258 @@
+// Whether the diagnosis names the true reason why a start waits.
+
+internal import StoreFixtures
+internal import Gossip
+internal import LockLease
+internal import Manifests
+internal import PeerNode
+internal import Verdicts
+internal import Vocabulary
+
+/// A healthy cluster with more work than room, in which every wait is compared with the facts.
+///
+/// - D1: The store has just refused a start, and the diagnosis names a refusal that is true.
+/// - D2: A start that waits has a diagnosis, and that is true.
+/// - D3: No start is "about to be claimed" for ten seconds.
+package struct DiagnosisScenario {
+    /// How a diagnosis can go wrong; each is made in the simulated world.
+    package enum Mistake: CaseIterable, Sendable {
+        /// Only the tenant's oldest 1,000 starts are read.
+        case oldestStartsOnly
+        /// A pool's use is counted by the jobs that name it now.
+        case poolByDefinitions
+        /// A node that may run a job is assumed to have a slot for it.
+        case slotsIgnored
+    }
+
+    package struct Outcome {
+        package var violations: [Violation] = []
+        /// The kinds of obstacle that were found true.
+        package var confirmed: Set<String> = []
+    }
+
+    private static let quota = 6
+
+    private let world: World
+    private let backlog: Int
+    private let mistake: Mistake?
+    private let hasQuota: Bool
+
+    /// `backlog`: How many starts of another job wait, a multiple of 500.
+    package init(seed: UInt64, backlog: Int = 0, mistake: Mistake? = nil) {
+        var setup = Setup()
+        (setup.nodes, setup.slots) = (1 + Int(seed % 3), [2, 3, 8][Int(seed / 3 % 3)])
+        setup.term = .seconds(60)
+        setup.length = backlog > 0 ? .seconds(100) : .minutes(10)
+        world = World(seed: seed, setup: setup, mutant: nil)
+        (self.backlog, self.mistake, hasQuota) = (backlog, mistake, seed % 2 == 0)
+    }
+
+    package func run() -> Outcome {
+        world.nodes = (0..<world.setup.nodes).map { SimulatedNode($0, in: world) }
+        let names = makeJobs()
+        for node in world.nodes { node.start() }
+        world.run(until: .seconds(20))
+        queueBacklog()
+        var outcome = Outcome()
+        world.onClaim = { items, outcomes in checkRefusals(items, outcomes, &outcome) }
+        defer { world.onClaim = { _, _ in } }
+        var imminent: [TriggerID: Int64] = [:]
+        while outcome.violations.isEmpty, world.now < world.setup.length {
+            for _ in 0..<world.draw(0...2) { world.master?.trigger(world.pick(names)) }
+            if world.store.model.openRuns.contains(where: { $0.name.name == "doomed" }) {
+                world.master?.edit("doomed") { _, _ in nil }
+            }
+            world.run(until: world.now + .seconds(2))
+            checkWaits(&imminent, &outcome)
+        }
+        return outcome
+    }
+
+    private func makeJobs() -> [String] {
+        func spec(_ seconds: Int64, _ change: (inout JobSpec) -> Void = { _ in }) -> JobSpec {
+            var habits = TaskHabits()
+            (habits.shortest, habits.longest) = (.seconds(seconds), .seconds(seconds * 2))
+            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            spec.overlap = .allow(limit: nil)
+            change(&spec)
+            return spec
+        }
+        let specs = [
+            "plain": spec(8), "queued": spec(10) { $0.overlap = .queue },
+            "pooled": spec(6) { $0.flow.pool = "db" }, "doomed": spec(60) { $0.flow.pool = "db" },
+            "urgent": spec(3) { ($0.flow.pool, $0.flow.priority) = ("db", 1) },
+            "paced": spec(1) { $0.flow.pool = "api" },
+            "cooled": spec(1) { ($0.schedule, $0.flow.cooldown) = ("@every 10s", .seconds(30)) },
+            "first": spec(1) { $0.flow.isSerial = true },
+            "second": spec(10) { $0.flow.after = ["first": .succeeded] },
+            "sharded": spec(4) { ($0.flow.shards, $0.overlap) = (.count(3), .queue) },
+            "nowhere": spec(1) { $0.selector.tags = ["rack": "none"] },
+            "backlog": spec(900) { $0.overlap = .forbid },
+        ]
+        var members: [String: JobGraph.Member] = [:]
+        for (name, spec) in specs { members[name] = (UID(name), Job(spec: spec)) }
+        world.graph = try? JobGraph(members)
+        world.setPool(to: 1)
+        let api = ObjectKey(tenant: SimulatedMaster.tenant, kind: .pool, name: "api")
+        let quota = RunQuota(running: hasQuota ? Self.quota : nil, starts: nil)
+        try? world.store.model.post(
+            [
+                PoolLimit.write(9, for: api), PoolLimit.write(rate: StartRate("1/m"), for: api),
+                quota.write(for: SimulatedMaster.tenant),
+            ],
+            at: world.storeClock
+        )
+        world.master = SimulatedMaster(world)
+        world.master?.create(world.graph)
+        return specs.keys.sorted().filter { !["second", "cooled", "backlog"].contains($0) }
+    }
+
+    private func queueBacklog() {
+        guard let job = world.master?.key("backlog") else { return }
+        for first in stride(from: 0, to: backlog, by: BackfillOrder.limit) {
+            let times = (first..<first + BackfillOrder.limit).map {
+                world.epoch + .seconds($0 - backlog)
+            }
+            let order = BackfillOrder(job: job, scheduledTimes: times)
+            _ = try? world.store.model.backfill(
+                order,
+                id: RequestID("\(first)"),
+                author: "ann",
+                at: world.storeClock
+            )
+        }
+        world.master?.trigger("doomed")
+    }
+
+    // MARK: The diagnosis
+
+    /// The diagnosis of the first start of each queue.
+    private func diagnoses() -> [TriggerID: Diagnosis] {
+        let keys = (world.graph?.members.keys.sorted() ?? []).compactMap { world.master?.key($0) }
+        let read =
+            mistake == .oldestStartsOnly
+            ? Set(world.store.model.waiting.prefix(1_000).map(\.id)) : nil
+        var found: [TriggerID: Diagnosis] = [:]
+        for waits in world.waits(of: keys).map(spoiled) {
+            for start in waits.store.starts where read?.contains(start.trigger.id) != false {
+                found[start.trigger.id] = waits.diagnosis(of: .start(start.trigger))
+            }
+        }
+        return found
+    }
+
+    private func spoiled(_ waits: JobWaits) -> JobWaits {
+        var (store, members) = (waits.store, waits.nodes.members)
+        if mistake == .slotsIgnored {
+            members = members.map { member in modified(member) { $0.load = MemberLoad() } }
+        }
+        if mistake == .poolByDefinitions,
+            !runs(inPool: "db").contains(where: { world.job($0.name) != nil })
+        {
+            store.starts = store.starts.map {
+                .init(
+                    $0.trigger,
+                    refusal: $0.refusal == .fullPool("db", limit: 1) ? nil : $0.refusal
+                )
+            }
+        }
+        return JobWaits(
+            of: waits.name,
+            uid: waits.uid,
+            waits.job,
+            store: store,
+            nodes: NodeFacts(members),
+            at: waits.now
+        )
+    }
+
+    // MARK: The checks
+
+    private func checkRefusals(
+        _ items: [ClaimItem],
+        _ outcomes: [ClaimOutcome],
+        _ outcome: inout Outcome
+    ) {
+        // After a win, the store is no longer as it was when it refused.
+        guard !outcomes.contains(where: \.isWon) else { return }
+        let found = diagnoses()
+        for (item, answer) in zip(items, outcomes) {
+            guard case .trigger(let id, _) = item.subject, let wait = found[id] else { continue }
+            if case .stale = answer { continue }
+            if case .refused = wait.obstacle, isTrue(wait) { continue }
+            if wait.obstacle == .earlierBackfill { continue }
+            report("D1", wait, "was refused as \(answer)", &outcome)
+        }
+    }
+
+    private func checkWaits(_ imminent: inout [TriggerID: Int64], _ outcome: inout Outcome) {
+        let found = diagnoses()
+        let diagnosed = Set(found.values.compactMap(\.start?.queue))
+        for start in world.store.model.waiting where !diagnosed.contains(start.queue) {
+            let text = "\(start.key) waits, and has no diagnosis"
+            outcome.violations.append(
+                Violation(invariant: "D2", at: world.now, subject: start.name.name, text: text)
+            )
+            return
+        }
+        imminent = found.filter(\.value.isImminent).mapValues {
+            $0.start.flatMap { imminent[$0.id] } ?? world.now
+        }
+        for (id, wait) in found.sorted(by: { $0.key < $1.key }) {
+            if !isTrue(wait) { report("D2", wait, "waits", &outcome) }
+            if world.now - (imminent[id] ?? world.now) >= .seconds(10) {
+                report("D3", wait, "is not tried", &outcome)
+            }
+            outcome.confirmed.insert(wait.reason.code)
+        }
+    }
+
+    private func report(_ rule: String, _ wait: Diagnosis, _ what: String, _ outcome: inout Outcome)
+    {
+        let name = wait.start?.name.name ?? ""
+        let text = "\(name) for \(wait.scheduledTime) \(what); the diagnosis is: \(wait.reason)"
+        outcome.violations.append(
+            Violation(invariant: rule, at: world.now, subject: name, text: text)
+        )
+    }
+
+    private func runs(inPool pool: String) -> [RunRecord] {
+        world.store.model.openRuns.filter {
+            world.graph?.members[$0.name.name]?.job.spec.flow.pool == pool
+        }
+    }
+
+    /// Judges a diagnosis by the runs, the starts and the nodes, without the store's rules.
+    private func isTrue(_ wait: Diagnosis) -> Bool {
+        guard let start = wait.start else { return false }
+        let (now, open) = (world.storeClock, world.store.model.openRuns)
+        func waiting(_ job: String) -> [Trigger] {
+            world.store.model.waiting.filter { $0.name.name == job }
+        }
+        func all(_ job: String) -> [RunRecord] {
+            world.store.model.runs.filter { $0.name.name == job }
+        }
+        let hasSlot = world.nodes.contains { $0.dispatch.openCount < world.setup.slots }
+        let name = start.name.name
+        return switch wait.obstacle {
+        case .refused(.notDue): start.notBefore > now
+        case .refused(.overlap):
+            open.contains { $0.name.name == name } || waiting(name).contains(where: \.cause.isShard)
+        case .refused(.fullPool(let pool, let limit)): runs(inPool: pool).count >= limit
+        case .refused(.reservedPool):
+            ["pooled", "doomed", "urgent"].contains { $0 != name && !waiting($0).isEmpty }
+        case .refused(.poolRate): all("paced").contains { $0.claimedAt + .seconds(60) >= now }
+        case .refused(.cooldown(let end)):
+            all(name).contains { $0.finishedAt?.advanced(by: .seconds(30)) == end }
+        case .refused(.busyChain(let time)):
+            (open.filter { ["first", "second"].contains($0.name.name) }.map(\.key)
+                + waiting("second").map(\.key))
+                .contains { $0.scheduledTime == time }
+        case .refused(.runningQuota): hasQuota && open.count >= Self.quota
+        case .noNode: name == "nowhere"
+        case .busySlots: !hasSlot
+        case .unclaimed: hasSlot && name != "nowhere"
+        default: false
+        }
+    }
+}

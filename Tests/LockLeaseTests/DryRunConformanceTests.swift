@@ -1,0 +1,126 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@Suite struct `A dry run of claims` {
+    private static let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
+
+    /// What stands in the way of a job's start.
+    enum Obstacle: CaseIterable {
+        case none, overlap, pause, backoff, cooldown, deletedJobInPool, olderStartInPool, rate
+        case runningQuota, startsQuota
+    }
+
+    private struct Scene {
+        let bench: Bench
+        let session: SessionID
+
+        func put(_ name: String, _ change: (inout Job) -> Void) async throws -> ObjectRecord {
+            var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+            job.spec.overlap = .allow(limit: nil)
+            change(&job)
+            return try await bench.put(name, policy: ClaimPolicy(job))
+        }
+
+        @discardableResult
+        func queue(_ job: ObjectRecord) async throws -> Trigger {
+            try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
+        }
+
+        @discardableResult
+        func run(_ job: ObjectRecord) async throws -> Grant {
+            try await bench.claim(session, bench.item(job, queue(job))).grant()
+        }
+
+        /// Makes a job with a waiting start, and returns it with the refusal that is to be expected.
+        func arrange(_ obstacle: Obstacle) async throws -> (ObjectRecord, ClaimRefusal?) {
+            let isPooled = [.deletedJobInPool, .olderStartInPool, .rate].contains(obstacle)
+            func configure(_ job: inout Job) {
+                job.spec.flow.pool = isPooled ? "db" : nil
+                job.spec.retries.limit = 1
+                if obstacle == .overlap { job.spec.overlap = .queue }
+                if obstacle == .cooldown { job.spec.flow.cooldown = .seconds(90) }
+            }
+            var job = try await put("job", configure)
+            let other = try await put("other", configure)
+            let rate = try #require(StartRate("1/h"))
+            let quota = RunQuota(
+                running: obstacle == .runningQuota ? 1 : nil,
+                starts: obstacle == .startsQuota ? 1 : nil
+            )
+            try await bench.store.post([
+                PoolLimit.write(obstacle == .rate ? 9 : 1, for: pool), quota.write(for: "default"),
+                PoolLimit.write(rate: obstacle == .rate ? rate : nil, for: pool),
+            ])
+            switch obstacle {
+            case .none: break
+            case .overlap: try await run(job)
+            case .olderStartInPool: try await queue(other)
+            case .deletedJobInPool, .rate, .runningQuota, .startsQuota: try await run(other)
+            case .pause, .backoff, .cooldown:
+                let delay: Duration = obstacle == .backoff ? .seconds(60) : .zero
+                try await bench.finish(session, run(job), as: .failed, retryDelay: delay)
+                if obstacle == .pause {
+                    job = try await put("job") { $0.pause = Pause(reason: "", since: .epoch) }
+                }
+                let refusal: ClaimRefusal =
+                    obstacle == .pause
+                    ? .paused : obstacle == .backoff ? .notDue : .cooldown(until: Bench.at(90))
+                return (job, refusal)
+            }
+            if obstacle == .deletedJobInPool { try await bench.delete("other") }
+            try await queue(job)
+            let refusals: [Obstacle: ClaimRefusal] = [
+                .overlap: .overlap, .deletedJobInPool: .fullPool("db", limit: 1),
+                .olderStartInPool: .reservedPool("db", limit: 1),
+                .rate: .poolRate("db", rate, until: Bench.at(3_600)),
+                .runningQuota: .runningQuota(limit: 1), .startsQuota: .startsQuota(limit: 1),
+            ]
+            return (job, refusals[obstacle])
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases, Obstacle.allCases)
+    func `names the rule by which the claim is refused`(
+        _ backEnd: BackEnd,
+        _ obstacle: Obstacle
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let scene = Scene(bench: bench, session: try await bench.session())
+        let backlog = try await scene.put("backlog") { $0.spec.overlap = .forbid }
+        let times = (1...2 * ClaimQuery.startLimit).map { Bench.at(Int64($0) - 1_000) }
+        let order = BackfillOrder(job: backlog.key, scheduledTimes: times)
+        _ = try await bench.store.backfill(order, id: bench.request(), author: "ann")
+        let (job, expected) = try await scene.arrange(obstacle)
+
+        let writes = try await bench.store.identify().writes
+        let query = ClaimQuery(jobs: [job.uid, backlog.uid, UID("none")], pools: [Self.pool])
+        let dryRun = try await bench.store.dryRunClaims(query)
+        #expect(try await bench.store.identify().writes == writes)
+        #expect(
+            dryRun.jobs.count == 2
+                && dryRun.jobs[backlog.uid]?.starts.map(\.trigger.key.scheduledTime) == [times[0]]
+        )
+        let start = try #require(dryRun.jobs[job.uid]?.starts.first)
+        #expect(start.refusal == expected)
+        let used = [.deletedJobInPool, .rate].contains(obstacle) ? 1 : 0
+        #expect(dryRun.pools[Self.pool]?.used == used)
+        #expect(try await bench.store.runs(inPool: Self.pool).count == used)
+        let repetitions = try await bench.store.waitingRepetitions(of: [job.uid, backlog.uid])
+        #expect(repetitions == (start.trigger.key.attempt > 1 ? [start.trigger] : []))
+        let outcome = try await bench.claim(scene.session, bench.item(job, start.trigger))
+        #expect(outcome.grants.isEmpty == (expected != nil))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `covers scheduled times and timers`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let scene = Scene(bench: bench, session: try await bench.session())
+        let (plain, _) = try await scene.arrange(.runningQuota)
+        let query = ClaimQuery(jobs: [plain.uid], timers: [plain.uid])
+        let found = try await bench.store.dryRunClaims(query).jobs[plain.uid]
+        #expect(
+            found?.schedule == .runningQuota(limit: 1) && found?.timers == .runningQuota(limit: 1)
+        )
+    }
+}
