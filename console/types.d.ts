@@ -149,7 +149,7 @@ declare namespace API {
     /** The id of the incident that tracks this problem. */
     incident?: string;
     /** The kinds of all incidents grouped into this problem; the first is the kind of the one in the field `incident`. */
-    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
+    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead'>;
     /** The acknowledgement or silence that covers the problem. */
     silence?: Silence;
     /** Whether the problem is flapping. */
@@ -174,6 +174,8 @@ declare namespace API {
     channel?: string;
     /** An opaque key that problems with the same cause share; only in `/v1/attention`. */
     cause_key?: string;
+    /** The kind of the incident that has caused this one, if known. */
+    cause?: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
   }
   interface AttentionList {
     /** The problems; those of nodes and masters come first, and failed jobs last. */
@@ -821,7 +823,7 @@ declare namespace API {
     /** The tenant that it belongs to. */
     tenant: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
     /** The affected job, app, channel or member. */
     subject: string;
     /** When it began. */
@@ -1376,7 +1378,7 @@ declare namespace API {
     /** The incident's id. */
     incident: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
     /** The affected job or member. */
     subject: string;
     /** Whether the message reports that the incident has ended. */

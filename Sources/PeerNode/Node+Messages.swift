@@ -43,14 +43,14 @@ extension NodeContext: NotifierHost {
     }
 
     func mailOutput(of report: RunReport, _ job: JobSpec) {
-        mailings.outputs.add(1, ordering: .relaxed)
+        guard mailings.beginMail(of: report.run) else { return }
         Task {
             await RunMessages(self).mailOutput(
                 of: report.run,
                 job,
                 hasFailed: !report.state.isSuccessful
             )
-            mailings.outputs.subtract(1, ordering: .relaxed)
+            if mailings.endMail(of: report.run) { await runner.acknowledge([report.run]) }
         }
     }
 
@@ -74,9 +74,32 @@ extension NodeContext: NotifierHost {
 
 /// Tracks the runs whose messages are still being sent.
 final class PendingSends: Sendable {
-    /// The number of runs whose output is being mailed.
-    let outputs = Atomic(0)
+    /// The runs whose output is being mailed, and whether the store has recorded the end of each.
+    private let mails = Mutex<[RunID: Bool]>([:])
     let byRun = Mutex<[RunID: Task<Void, Never>]>([:])
+
+    var mailCount: Int { mails.withLock { $0.count } }
+
+    /// Returns `false` if the run's output is being mailed already.
+    func beginMail(of run: RunID) -> Bool {
+        mails.withLock { mails in
+            defer { mails[run] = mails[run] ?? false }
+            return mails[run] == nil
+        }
+    }
+
+    /// Returns whether the runner may now forget the run.
+    func endMail(of run: RunID) -> Bool { mails.withLock { $0.removeValue(forKey: run) == true } }
+
+    /// Returns those of the recorded `runs` that the runner may forget.
+    ///
+    /// It keeps a run until its mail is stored, so that a node that dies first mails it on restart.
+    func forgettable(_ runs: [RunID]) -> [RunID] {
+        mails.withLock { mails in
+            for run in runs where mails[run] != nil { mails[run] = true }
+            return runs.filter { mails[$0] == nil }
+        }
+    }
 
     /// Cancels the unsent messages of a run that has ended, as by a kill; a lost run's are still
     /// sent.

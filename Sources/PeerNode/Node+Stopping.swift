@@ -59,7 +59,7 @@ extension NodeContext {
         }
     }
 
-    private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }
+    private var unmailedRuns: Int { mailings.mailCount }
 
     /// Whether run results, output mails or the state of sent alerts still have to be stored.
     private var hasWorkForStore: Bool {

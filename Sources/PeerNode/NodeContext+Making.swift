@@ -36,6 +36,8 @@ private struct NodeBuilder {
     let log: DaemonLog
     let loop = EventLoop(name: "rota-node")
     let eventQueue = Mailbox<NodeEvent>()
+    let mailings = PendingSends()
+    let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
     let podWatches = PodWatches(through: HTTPClient())
 
     func build(for server: MemberServer) async throws -> NodeContext {
@@ -52,7 +54,6 @@ private struct NodeBuilder {
         let runner = runnerConnection(tenants)
         let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
         let completions = completions(store, runner, spans)
-        let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let operations = Operations(services, zones: zones, clock: EditClock(gossip))
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps.registry) {
             eventQueue.post(.apps)
@@ -95,6 +96,7 @@ private struct NodeBuilder {
             operations: operations,
             compat: CompatAPI(settings.member, services, operations, logs: proxy),
             tenants: tenants,
+            mailings: mailings,
             podWatches: podWatches
         )
     }
@@ -127,7 +129,8 @@ private struct NodeBuilder {
     ) -> Completions {
         Completions(loop: loop, store: store, log: log) { update in
             switch update {
-            case .recorded(let runs): runner.assumeIsolated { $0.acknowledge(runs) }
+            case .recorded(let runs):
+                runner.assumeIsolated { $0.acknowledge(mailings.forgettable(runs)) }
             case .triggered: eventQueue.post(.dispatcher(.triggered))
             case .failed: eventQueue.post(.failuresPosted)
             case .spanEnded(let run): spans?.add(ended: run)

@@ -48,7 +48,7 @@ struct NodeContext: Sendable {
     let tenants: TenantWatch
     let health = NodeHealth()
     let storeProbe = StoreProbe<StorePulse>()
-    let mailings = PendingSends()
+    let mailings: PendingSends
     let notifierWakeUp = NotifierWakeUp()
     let podWatches: PodWatches
     let triggerWatch = TriggerWatch()

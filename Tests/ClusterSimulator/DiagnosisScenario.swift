@@ -42,7 +42,7 @@ package struct DiagnosisScenario {
         var setup = Setup()
         (setup.nodes, setup.slots) = (1 + Int(seed % 3), [2, 3, 8][Int(seed / 3 % 3)])
         setup.term = .seconds(60)
-        setup.length = backlog > 0 ? .seconds(100) : .minutes(10)
+        setup.length = backlog > 0 ? .seconds(50) : .minutes(3)
         world = World(seed: seed, setup: setup, mutant: nil)
         (self.backlog, self.mistake, hasQuota) = (backlog, mistake, seed % 2 == 0)
     }
@@ -121,6 +121,8 @@ package struct DiagnosisScenario {
                 at: world.storeClock
             )
         }
+        // Following each of them until a node hears of it would take minutes.
+        world.triggerWaits.heard(of: world.store.model.waiting)
         world.master?.trigger("doomed")
     }
 

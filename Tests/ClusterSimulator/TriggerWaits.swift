@@ -19,7 +19,8 @@ extension World {
 
     /// Follows the triggers that the last call to the store has made.
     func followNewTriggers() {
-        for trigger in store.model.waiting where triggerWaits.followed.insert(trigger.id).inserted {
+        for trigger in store.model.waiting(where: { !triggerWaits.followed.contains($0.id) }) {
+            triggerWaits.followed.insert(trigger.id)
             let wait = max(0, time(of: trigger.notBefore) - now)
             after(wait + 1_000, "unheard") { [unowned self] in look(at: trigger, number: 1) }
         }

@@ -32,7 +32,7 @@ import Vocabulary
             try await bench.claim(session, bench.item(job, queue(job))).grant()
         }
 
-        /// Makes a job with a waiting start, and returns it with the refusal that is to be expected.
+        /// Makes a job with a waiting start, and returns it with the expected refusal.
         func arrange(_ obstacle: Obstacle) async throws -> (ObjectRecord, ClaimRefusal?) {
             let isPooled = [.deletedJobInPool, .olderStartInPool, .rate].contains(obstacle)
             func configure(_ job: inout Job) {

@@ -49,7 +49,7 @@ struct `The API` {
             let isForeign =
                 [
                     "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
-                    "/v1/cluster/authority", "/v1/cluster/members:join",
+                    "/v1/member/failures", "/v1/cluster/authority", "/v1/cluster/members:join",
                     "/v1/openapi.json", "/v1/messages/{id}/receipts/{token}",
                     "/hooks/{owner}/{job}",
                 ].contains(pattern) || route == "POST /v1/sessions"

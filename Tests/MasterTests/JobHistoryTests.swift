@@ -39,6 +39,14 @@ import Vocabulary
         let schedule = timeline.scheduleInForce(at: at(now), of: job)
         var common = WhyFacts(of: record, job, at: at(now), by: schedule, now: at(now))
         (common.cursor, common.liveSessions) = (at(handled), [SessionID(1)])
+        common.waits = JobWaits(
+            of: name,
+            uid: record.uid,
+            job,
+            store: ClaimDryRun.Job(cursor: at(handled), isRunning: false),
+            nodes: NodeFacts([]),
+            at: at(now)
+        )
         return HistoryFacts(common, along: timeline)
     }
 
@@ -194,7 +202,7 @@ import Vocabulary
     @Test func `names the nodes that are ineligible for one reason together`() {
         var facts = facts(handled: 9)
         let (silent, left) = (Reasons.ineligibility.nodeSilent(), Reasons.ineligibility.nodeLeft())
-        facts.common.placement = Placement(
+        facts.common.waits?.placement = Placement(
             (1...11).map { .init(node: NodeName("n\($0)"), ineligibility: $0 == 2 ? left : silent) }
         )
         let expected = """

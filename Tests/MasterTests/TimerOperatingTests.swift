@@ -2,6 +2,7 @@
 
 import LockLease
 import RotaCLI
+import Membership
 import Testing
 import Vocabulary
 
@@ -46,6 +47,8 @@ import Vocabulary
 
     @Test func `say that they wait for their share of a quota`() async throws {
         try await TimerDesk.with { timers async throws in
+            let node = try await timers.yard.open("north")
+            await node.gossip.start()
             await timers.desk.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
             let running = try await timers.run(as: nil).map(\.cause.timer?.text)
@@ -53,6 +56,7 @@ import Vocabulary
                 "why order --timer \(running == ["a"] ? "b" : "a")"
             )
             #expect(verdict.output.contains("only 1 of the slots in the tenant's quota running=2"))
+            await node.gossip.leave()
         }
     }
 

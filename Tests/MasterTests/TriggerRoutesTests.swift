@@ -63,17 +63,24 @@ struct `Starts that wait` {
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
             await desk.done("job cancel billed")
 
-            try await desk.runs(1, of: "holder", ending: nil)
+            await desk.done("job cancel pooled")
             await desk.done("job set holder pool=narrow")
+            await desk.done("job cancel far yearly")
+            await desk.done("job run holder")
+            #expect(try await TestRuns(desk.yard).take().count == 1)
+            await desk.done("job run far")
+            await desk.done("job run pooled")
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])
             let start = await desk.done("run list --state waiting --job pooled -o json").document
             let why = await desk.done("why pooled --at \(start.items("items")[0].text("instant"))")
             #expect(why.output.contains("for a free slot in the pool narrow"))
 
-            await desk.done("tenant set default running=2")
-            #expect(try await wait(of: "far")?["code"] == "awaits-able-node")
+            await desk.done("job add plain --shell true")
             await desk.done("tenant set default running=1")
-            #expect(try await wait(of: "far")?["values"] == ["quota": "running", "limit": 1])
+            await desk.done("job run plain")
+            #expect(try await wait(of: "plain")?["values"] == ["quota": "running", "limit": 1])
+            // The quota will have room again, but no node will come by itself.
+            #expect(try await wait(of: "far")?["code"] == "awaits-able-node")
         }
     }
 }

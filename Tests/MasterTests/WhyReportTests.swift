@@ -53,6 +53,7 @@ import Vocabulary
             )
         )
         change(&facts)
+        facts.cursor = facts.cursor.map { min($0, facts.now) }
         return facts
     }
 
@@ -210,7 +211,7 @@ import Vocabulary
         [
             ("in the queue", { $0.waiting = [trigger(.queued, from: at(10))] }),
             ("in a cooldown", { $0.waiting = [trigger(.queued)] }),
-            ("in a backfill", { $0.waiting = [trigger(.backfill(by: "ann"))] }),
+            ("in a backfill", { $0.waiting = [trigger(.backfill(by: "ann"), from: at(10))] }),
             (
                 "to come",
                 {

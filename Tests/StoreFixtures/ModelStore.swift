@@ -223,8 +223,10 @@ package struct ModelStore: Sendable {
     }
 
     /// All unclaimed triggers, oldest first.
-    package var waiting: [Trigger] {
-        model.pending.values.map(\.trigger).sorted { $0.id < $1.id }
+    package var waiting: [Trigger] { waiting { _ in true } }
+
+    package func waiting(where isIncluded: (Trigger) -> Bool) -> [Trigger] {
+        model.pending.values.map(\.trigger).filter(isIncluded).sorted { $0.id < $1.id }
     }
 }
 

@@ -83,6 +83,8 @@ export default {
   'A policy defines who is notified of which problems.': '告警策略决定出现哪些问题时通知谁。',
   'A pool limits concurrent runs across several jobs.': '资源池可统一限制多个任务的运行。',
   'a restore is unfinished': '备份恢复未完成',
+  'a clock was ahead': '时钟曾经偏快',
+  "a run's output cannot be mailed": '运行的输出无法通过邮件发送',
   'a run is killed': '运行被终止',
   'a run is lost': '运行丢失',
   'a run takes too long': '运行耗时过长',

@@ -15,6 +15,7 @@ const kindTexts = () => ({
   overdue: t`work is overdue`,
   refused: t`a webhook or ping is rejected`,
   leftovers: t`processes of a successful run are ended`,
+  'unsent-mail': t`a run's output cannot be mailed`,
   'declaration-refused': t`a job declaration is rejected`,
   late: t`a start is late`,
   'too-long': t`a run takes too long`,
@@ -39,6 +40,7 @@ const kindTexts = () => ({
   'courier-trouble': t`alerts are delayed`,
   'value-missing': t`a secret has no value`,
   restore: t`a restore is unfinished`,
+  'decided-ahead': t`a clock was ahead`,
 });
 
 /** @param {string} kind */

@@ -23,7 +23,7 @@ import {
 import { pieces } from './log-text.js';
 import { ask } from './overlays.js';
 import { deliveryLook, icon, outcomeText } from './states.js';
-import { answerButtons, startAgain } from './steering.js';
+import { answerButtons, killRun, startAgain } from './steering.js';
 import { perform } from './steps.js';
 
 /** @param {Trouble[]} troubles */
@@ -122,8 +122,8 @@ export function troubleStory(trouble) {
  * A link or command for investigating or fixing the problem.
  * @param {Trouble} trouble
  */
-function lead({ kind, job, run, hint, instant }) {
-  if (kind === 'restore' || kind === 'sealed') return h('code', hint);
+function lead({ kind, job, run, hint, instant, troubles }) {
+  if (kind === 'restore' || kind === 'sealed' || troubles?.[0] === 'decided-ahead') return h('code', hint);
   if (kind === 'messages') return linkButton(t`Channels`, 'channels');
   if (kind === 'worker') return linkButton(t`Workers`, 'workers');
   if (kind === 'timers') return linkButton(t`Timers`, 'timers', job);
@@ -141,7 +141,9 @@ export function troubleActions(trouble, isCompact = false) {
   // A job is listed as failed even while its next run awaits approval; a retry would only queue behind that run.
   const isAsking = kind !== 'approval' && trouble.troubles?.includes('approval');
   const answers = kind === 'approval' && run && may('operator') && answerButtons(run);
-  const decision = answers || (isAsking && primaryLink(t`Awaiting approval`, 'job', job));
+  const isHanging = kind === 'blocking' && trouble.troubles?.[0] === 'not-started';
+  const kill = isHanging && run && may('operator') && button(t`Kill`, () => killRun(run, job), '.bad');
+  const decision = answers || kill || (isAsking && primaryLink(t`Awaiting approval`, 'job', job));
   const others = [
     decision && lead(trouble),
     may('operator') &&

@@ -21,6 +21,21 @@ export async function begin(route, body = {}, query = {}) {
   if (start.warnings) notify(warnings({ warnings_coded: start.warnings }));
 }
 
+/**
+ * @param {string} run
+ * @param {string} job
+ */
+export const killRun = (run, job) =>
+  ask(
+    t`Kill this run of ${job}?`,
+    () => [
+      h('p', t`Its processes will receive SIGTERM, then SIGKILL after the grace period.`),
+      input(t`Grace period before SIGKILL`, 'grace', { placeholder: t`Job's setting` }),
+    ],
+    t`Kill`,
+    ({ grace }) => send('POST', path`runs/${run}:kill`, grace ? { grace } : {}),
+  );
+
 /** @param {Pick<API.RetryPlan, 'jobs' | 'parts' | 'following' | 'paused'>} plan */
 export const planLines = ({ jobs, parts, following, paused }) => [
   h('p', jobs.length ? t`Will run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),

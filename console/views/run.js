@@ -1,6 +1,6 @@
 // A run's page: its outcome and log.
 
-import { get, getAll, path, send } from '../core/api.js';
+import { get, getAll, path } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
@@ -17,7 +17,6 @@ import {
   card,
   facts,
   heading,
-  input,
   jobLink,
   link,
   linkButton,
@@ -27,22 +26,9 @@ import {
 } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { messageTable } from '../parts/messages.js';
-import { ask } from '../parts/overlays.js';
 import { partsCard } from '../parts/run-cards.js';
 import { causeText, icon, outcomeText, partsText, runState, runTable, tone } from '../parts/states.js';
-import { answerButtons, startAgain } from '../parts/steering.js';
-
-/** @param {Run} run */
-const kill = run =>
-  ask(
-    t`Kill this run of ${run.job}?`,
-    () => [
-      h('p', t`Its processes will receive SIGTERM, then SIGKILL after the grace period.`),
-      input(t`Grace period before SIGKILL`, 'grace', { placeholder: t`Job's setting` }),
-    ],
-    t`Kill`,
-    ({ grace }) => send('POST', path`runs/${run.id}:kill`, grace ? { grace } : {}),
-  );
+import { answerButtons, killRun, startAgain } from '../parts/steering.js';
 
 /**
  * What shells mean by some exit codes.
@@ -142,7 +128,7 @@ const identifiers = ({ id, pod, trace_id }) =>
  */
 function runButtons(run, isOfDeleted) {
   if (run.approval) return answerButtons(run.id);
-  if (run.state === 'running') return button(t`Kill`, () => kill(run), '.bad');
+  if (run.state === 'running') return button(t`Kill`, () => killRun(run.id, run.job), '.bad');
   return !isOfDeleted && run.cause !== 'timer' && button(t`Start again`, () => startAgain(run), '.primary');
 }
 

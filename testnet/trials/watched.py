@@ -27,7 +27,7 @@ class Webhook:
                 data = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["data"]
                 is_taken = self.path == "/takes"
                 if is_taken:
-                    alerts.append(data["alert"] | {"tenant": data["tenant"]})
+                    alerts.append(data["alert"] | {"tenant": data["tenant"], "message": data})
                 self.send_response(200 if is_taken else 404)
                 self.end_headers()
 

@@ -21,8 +21,8 @@ package struct Diagnosis: Equatable, Sendable {
     package enum Obstacle: Equatable, Sendable {
         /// The store would refuse a claim.
         case refused(ClaimRefusal)
-        /// No node is eligible; the value gives each node's reason, or is `nil` without nodes.
-        case noNode(Reason?)
+        /// No node is eligible; the value gives each node's reason.
+        case noNode(Reason)
         case noWorker(app: String)
         case noBuild(app: String, Int)
         /// The one node that may run this shard is not eligible.

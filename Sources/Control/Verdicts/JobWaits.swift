@@ -10,7 +10,7 @@ package struct JobWaits: Sendable {
     package let uid: UID
     package let job: Job
     package let store: ClaimDryRun.Job
-    package let placement: Placement
+    package var placement: Placement
     package var nodes: NodeFacts
     /// The store's clock.
     package let now: Instant
@@ -130,6 +130,6 @@ extension Placement {
             $0.ineligibility?.code == Reasons.ineligibility.nodeHasNoWorker.code
         }
         if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
-        return .noNode(ineligibleSummary)
+        return .noNode(ineligibleSummary ?? Reasons.why.noNodeKnown())
     }
 }

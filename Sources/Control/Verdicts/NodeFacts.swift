@@ -53,7 +53,7 @@ package struct NodeFacts: Sendable {
             slots: Int(load.slots),
             timerShare: isShare ? TimerUsage.share(of: Int(load.slots)) : nil,
             holders: named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
-                + others.map { Reasons.waits.slotsOfOthers($0, $1) }
+                + others.map { Reasons.waits.slotsOfOthers($1, $0) }
         )
     }
 

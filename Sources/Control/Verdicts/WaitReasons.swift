@@ -71,7 +71,7 @@ package final class WaitReasons: Catalogue {
         """
     )
     package let slotsOfJob = Sentence<String, Int>("slots-of-job", "{job}: {count}")
-    package let slotsOfOthers = Sentence<Int, Bool>(
+    package let slotsOfOthers = Sentence<Bool, Int>(
         "slots-of-others",
         "other [[{is_foreign}tenants||jobs]]: {count}"
     )

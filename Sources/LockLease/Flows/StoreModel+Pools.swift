@@ -188,10 +188,13 @@ extension StoreModel {
         guard free > use.countReservations(ahead, among: free, at: now) else {
             throw .reservedPool(pool.name, limit: limit(of: pool))
         }
-        if var pace = rateLimiter(of: pool) {
-            guard pace.available > 0 else {
-                throw .poolRate(pool.name, pace.rate, until: pace.halfFullAt)
-            }
+        let pace = rateLimiter(of: pool)
+        if let pace, pace.available <= 0 {
+            throw .poolRate(pool.name, pace.rate, until: pace.halfFullAt)
+        }
+        // A start that the quota is going to refuse must not use up its turn.
+        if let (count, refusal) = remainingQuota(of: job.name.tenant), count < 1 { throw refusal }
+        if var pace {
             pace.consume(1)
             ledger[pool.limiterKey] = pace.bytes
         }

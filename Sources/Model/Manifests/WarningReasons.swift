@@ -18,8 +18,8 @@ package final class WarningReasons: Catalogue {
     package let decidedAhead = Sentence<Instant, String>(
         "decided-ahead",
         """
-        the job's times are decided until {until}, because a clock was ahead then or is behind now; \
-        if the clock is right, run rota job reopen {job}
+        the job's times are decided until {until}, because a clock was ahead then or is behind \
+        now; if the clock is right, run rota job reopen {job}
         """
     )
     package let pingNotWatched = PlainSentence(

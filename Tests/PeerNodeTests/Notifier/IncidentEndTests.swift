@@ -21,7 +21,7 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 5)
         var run = fixture.run(.skipped)
-        run.values.isMarkedOutcome = isMarked
+        if isMarked { (run.node, run.session) = (NodeName(""), .unowned) }
         fixture.tell(.ended(RunEnd(run, .finished(.skipped), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
         #expect(endings == [isMarked ? .ended : .recovered])

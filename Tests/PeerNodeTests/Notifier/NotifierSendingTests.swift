@@ -514,7 +514,7 @@ import Vocabulary
             fixture.tell(.started(fixture.run(.open)))
             fixture.pass(seconds: 200)
         }
-        #expect(fixture.incidents.map(\.isUnstable) == [true])
+        #expect(fixture.incidents.isEmpty)
         #expect(fixture.arrived.allSatisfy { $0.message.alert?.kind == .storeTrouble })
     }
 

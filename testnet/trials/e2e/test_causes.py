@@ -63,7 +63,7 @@ def test_unreachable_port(monkeypatch: pytest.MonkeyPatch) -> None:
     """The second node still speaks plain HTTP, so no call by HTTPS reaches it."""
     with Cluster(nodes=2) as cluster, contextlib.ExitStack() as processes:
         monkeypatch.setenv("ROTA_AUTHORITY_FILE", turn_https_on(cluster, processes))
-        says(cluster, "status", "n2 does not respond", "open that port")
+        says(cluster, "status", "n2 does not respond", "on n2: rota doctor --local")
 
 
 def test_refused_pings() -> None:

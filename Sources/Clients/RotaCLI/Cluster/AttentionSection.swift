@@ -31,14 +31,16 @@ struct AttentionSection: CommandHandler {
         }
     }
 
-    /// The lines with which `rota why` begins: each problem of `job`, and its next step.
-    func lines(of problems: [AttentionView], job: String) -> [String] {
-        problems.flatMap { item in
+    /// The lines with which `rota why` begins: each problem of `job`, and its next step, unless
+    /// that is to ask why about `time`, which the rest of the answer explains.
+    func lines(of problems: [AttentionView], job: String, at time: Instant) -> [String] {
+        let asked = ["rota why \(job)", "rota why \(job) --at \(time)"]
+        return problems.flatMap { item in
             let notes = annotations(of: item).joined(separator: "; ")
             let problem =
                 "problem   " + item.summaryWithoutHint + (notes.isEmpty ? "" : " (\(notes))")
             let step = item.hint.inTenant(given.text(GlobalOption.tenant))
-            return item.hint == "rota why \(job)" ? [problem] : [problem, "fix       " + step]
+            return asked.contains(item.hint) ? [problem] : [problem, "fix       " + step]
         }
     }
 

@@ -35,6 +35,12 @@ struct LogReading: CommandHandler {
             try await follow(id, to: writer, wasReached: lines != nil, until: deadline)
         }
         writer.finish()
+        if writer.isEmpty,
+            let run = await ifAvailable({ try await api.get(Endpoints.run(RunID(id))) }),
+            let note = await LastLogLine(session: session).emptyLogNote(of: run.content)
+        {
+            session.printNote("The log \(note).")
+        }
         if given.flag("follow") { try await followSuccessors(of: RunID(id)) }
     }
 

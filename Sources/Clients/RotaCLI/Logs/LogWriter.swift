@@ -38,6 +38,7 @@ final class LogWriter: Sendable {
         var trailer: LogTrailer?
         var hasReportedMissing = false
         var hasPrinted = false
+        var hasRawOutput = false
         /// The last line that was printed has no newline yet.
         var isLineOpen = false
         var buffered: [[UInt8]] = []
@@ -96,6 +97,11 @@ final class LogWriter: Sendable {
 
     /// The number of distinct lines received, including those that were not printed.
     var count: Int { state.withLock { $0.count } }
+    /// Whether the whole log was read as text, and had nothing in it.
+    var isEmpty: Bool {
+        form == .output && streams.isEmpty
+            && state.withLock { $0.count == 0 && !$0.hasRawOutput && !$0.hasReportedMissing }
+    }
     /// Whether the master has reported that the followed log is complete.
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
     var trailer: LogTrailer? { state.withLock { $0.trailer } }
@@ -125,7 +131,7 @@ final class LogWriter: Sendable {
             }
             write(entries: exchange(&entries, with: []))
             session.system.terminal.write(Array(bytes), to: .output)
-            state.withLock { $0.isLineOpen = bytes.last != 0x0A }
+            state.withLock { ($0.isLineOpen, $0.hasRawOutput) = (bytes.last != 0x0A, true) }
         }
         write(entries: entries)
     }

@@ -70,15 +70,13 @@ struct Upcoming: CommandHandler {
                     indent: 10
                 )
             }
-            let (opening, log) = (
-                section.lines(of: problems, job: name), LastLogLine(session: session)
-            )
-            print(opening)
+            let log = LastLogLine(session: session)
+            print(section.lines(of: problems, job: name, at: verdict.at))
             let failed = problems.compactMap(\.lastRun).last
             await log.print(ofFailureIn: [failed].compactMap(\.self))
             print(
                 verdict.lines.filter { line in
-                    !opening.contains { $0.hasPrefix("fix ") && line.hasPrefix($0) }
+                    !problems.contains { line.hasPrefix("fix       \($0.hint):") }
                 }
             )
             if verdict.runs.unresolvedFailure?.id != failed?.id {

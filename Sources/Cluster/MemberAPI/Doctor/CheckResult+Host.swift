@@ -24,8 +24,8 @@ extension CheckResult {
     /// The failure of this process to open another file, if it cannot.
     static func ofOpenFiles() -> Self? {
         do { _ = try FileStore.read("/dev/null", limit: 1) } catch {
-            let fix =
-                "ls /proc/\(Machine.processID)/fd | wc -l; grep files /proc/\(Machine.processID)/limits"
+            let process = "/proc/\(Machine.processID)"
+            let fix = "ls \(process)/fd | wc -l; grep files \(process)/limits"
             return .fail(.background, Reasons.checks.cannotOpenFiles("\(error)"), fix: fix)
         }
         return nil

@@ -6,6 +6,7 @@ internal import Verdicts
 internal import JobList
 internal import CronEval
 internal import Gossip
+internal import LockLease
 internal import MemberAPI
 internal import Operations
 internal import Platform
@@ -28,10 +29,17 @@ struct NextRoutes: RouteGroup {
             let deadline = SystemClock.monotonic + Self.timeout
             let found = await master.upcoming.order(of: request.tenant, after: now, until: deadline)
             let (items, isAll) = try await items(found.order, filter, tenant: request.tenant)
+            // The list needs no store, and stays available without one.
+            let cursors = await ifAvailable {
+                try await master.store.cursors(of: Array(Set(items.map(\.job))))
+            }
+            let open = items.filter { job, start in
+                cursors?[job].map { !$0.isAhead(of: now) || $0 < start.scheduledTime } ?? true
+            }
             return UpcomingView { view in
-                view.items = items.map(Encoded.init)
+                view.items = open.map { Encoded($0.start) }
                 view.jobs = found.jobs
-                view.isComplete = found.isComplete && isAll
+                view.isComplete = found.isComplete && isAll && open.count == items.count
                 view.respondedAt = now
             }
         }
@@ -72,10 +80,10 @@ struct NextRoutes: RouteGroup {
         _ order: UpcomingTable.Order,
         _ filter: Filter,
         tenant: String
-    ) async throws(Problem) -> (items: [UpcomingView.Start], isAll: Bool) {
+    ) async throws(Problem) -> (items: [(job: UID, start: UpcomingView.Start)], isAll: Bool) {
         var order = order
         var scanned = 0
-        var items: [UpcomingView.Start] = []
+        var items: [(job: UID, start: UpcomingView.Start)] = []
         let members = master.members
         /// Later scheduled times of jobs that are already listed, with the soonest last.
         var later: [Row] = []
@@ -100,7 +108,7 @@ struct NextRoutes: RouteGroup {
             if let until = filter.query.until, row.due > until { continue }
             let placement = Placement(of: row.record, row.job, among: members)
             if let node = filter.query.node, placement.eligible.first != node { continue }
-            items.append(Self.view(row, placement))
+            items.append((row.record.uid, Self.view(row, placement)))
             if row.number < filter.perJob { Self.add(row, to: &later) }
         }
         return (items, true)

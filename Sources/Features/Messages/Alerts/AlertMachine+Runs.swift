@@ -124,9 +124,7 @@ extension AlertMachine {
 
     /// Resolves the incidents that were open because the job of `run` had not started.
     package mutating func handleStart(_ run: RunRecord) {
-        // An outcome that a person has marked has no session, and dismisses the problem.
-        let isMark = run.session == .unowned
-        if let id = open[run.topic(.overdue)], !isMark { incidents[id]?.hasSeenStart = true }
+        if let id = open[run.topic(.overdue)], !run.isMark { incidents[id]?.hasSeenStart = true }
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
             // The incident of a job that always overlaps itself would flap with every start.
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
@@ -134,7 +132,7 @@ extension AlertMachine {
             else { continue }
             // A run reported by pings is backdated to its start ping.
             let time = max(run.claimedAt, run.key.scheduledTime)
-            if isMark { close(incident.topic, as: .ended, at: time) }
+            if run.isMark { close(incident.topic, as: .ended, at: time) }
             recover(incident.topic, at: time)
         }
     }
@@ -239,7 +237,7 @@ extension AlertMachine {
             let left = incident.failures.filter { !end.fixes($0.key, fence: $0.value) }
             if left != incident.failures { change(topic) { $0.failures = left } }
             guard left.isEmpty else { continue }
-            guard run.values.isMarkedOutcome else {
+            guard run.isMark else {
                 recover(topic, at: end.time)
                 continue
             }
@@ -384,4 +382,9 @@ extension JobSpec {
     package var endsLeftoversByDefault: Bool {
         if case .shell(let task) = task { !task.statesLeftovers } else { false }
     }
+}
+
+extension RunRecord {
+    /// Whether a person has declared this outcome; an event has no `values` that would say so.
+    fileprivate var isMark: Bool { session == .unowned && node.text.isEmpty }
 }
