@@ -101,8 +101,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case cancelledTimes
     /// A job lists the future times that must not start again.
     case reopenedTimes
-    /// The notifier learns what has become of a mail that a node has sent by itself.
-    case mailOutcomes
+    /// The notifier takes reports of the masters' problems, and of mails that nodes have sent.
+    case problemReports
 
     package var since: Release {
         switch self {
@@ -116,7 +116,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
-        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .mailOutcomes: Release(0, 5, 0)
+        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports:
+            Release(0, 5, 0)
         }
     }
 
@@ -133,7 +134,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition, .mailOutcomes:
+            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
+            .problemReports:
             false
         }
     }

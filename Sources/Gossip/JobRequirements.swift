@@ -61,7 +61,8 @@ extension ClusterFeature {
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes, .mailOutcomes:
+            .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
+            .problemReports:
             false
         }
     }

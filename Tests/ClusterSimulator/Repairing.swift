@@ -134,7 +134,7 @@ final class Repairing {
         case .forceClose(_, _, let state, _): "answer \(state)"
         case .rerun(let order): "retry (\(order.scope)) at \(order.scheduledTime)"
         case .mark(let order): "mark \(order.state) at \(order.scheduledTime)"
-        case .cancelStarts, .checkChainIdle, .adopt, .abandon, .dryRun, .makeDue: "another order"
+        case .cancelStarts, .adopt, .abandon, .dryRun, .makeDue: "another order"
         }
     }
 

@@ -10,18 +10,18 @@ import Vocabulary
     @Test func `frees only the skipped ones, at 10 seconds with the cursor at 100`() {
         let table:
             [(
-                unrun: [ClosedRange<Int64>], taken: [Int64], start: Int64,
+                unrun: [ClosedRange<Int64>], taken: [ClosedRange<Int64>], start: Int64,
                 decided: [ClosedRange<Int64>]
             )] = [
-                ([], [100], 10, [10...100]), ([0...40, 40...90], [100], 0, [90...100]),
-                ([20...90], [], 10, [10...20, 90...100]), ([0...40, 40...90], [50], 0, [40...100]),
-                ([0...5, 5...100], [], 5, []),
+                ([], [], 10, [10...100]), ([0...40, 40...90], [], 0, [90...100]),
+                ([20...90], [], 10, [10...20, 90...100]), ([0...5, 5...100], [], 5, []),
+                ([0...40, 40...90], [49...50], 0, [49...50, 90...100]),
             ]
         for row in table {
             let plan = Reopening(
                 from: Bench.at(100),
                 unrun: row.unrun.map(Self.range),
-                taken: row.taken.map(Bench.at),
+                taken: row.taken.map(Self.range),
                 at: Bench.at(10)
             )
             #expect(

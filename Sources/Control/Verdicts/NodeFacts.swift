@@ -61,7 +61,8 @@ package struct NodeFacts: Sendable {
     func lastError(of node: NodeName, for tenant: String) -> Reason? {
         if let check = failedChecks.first(where: { $0.member == node && $0.mayPreventClaims }) {
             // The details of a check are private to the default tenant.
-            return tenant == Tenancy.standard ? check.reason : Reasons.incidents.checkFails()
+            let seesDetails = tenant == Tenancy.standard && namesJobs
+            return seesDetails ? check.reason : Reasons.incidents.checkFails()
         }
         return byName[node]?.failures.first { [.sessionLost, .diskFull].contains($0.kind) }?.reason
     }

@@ -64,7 +64,7 @@ package final class WaitReasons: Catalogue {
     package let awaitsTime = Sentence<Instant>("awaits-time", "until {until}")
     package let awaitsPing = PlainSentence("awaits-ping", "for the job's next ping")
     package let awaitsSlot = Sentence<NodeName, Int, Int?, [Reason]>(
-        "overdue-slots-busy",
+        "awaits-slot",
         """
         for a slot, since no eligible node has a free one ({node} has {slots}[[, {share} of them \
         for timers]][[; held by {holders}]])

@@ -3,6 +3,7 @@
 package import LockLease
 internal import Manifests
 package import Vocabulary
+internal import Operations
 
 /// Everything known about one scheduled time of one job.
 package struct WhyFacts: Sendable {
@@ -136,7 +137,9 @@ extension WhyFacts {
 
     /// Says that the job's times are decided far into the future, if they are.
     var decidedAhead: Reason? {
-        cursor.flatMap { $0.isAhead(of: now) ? Reasons.warnings.decidedAhead($0, name) : nil }
+        cursor.flatMap { job.decided(by: $0, aheadOf: now) }.map {
+            Reasons.warnings.decidedAhead($0, name)
+        }
     }
 
     /// Sets ``overlappingRun`` to a run that was running at the time, or else waiting to start.

@@ -51,7 +51,12 @@ struct JobScan {
                         ?? job.firstUnclaimed(after: cursor, by: schedule)
                 }
                 if schedule != nil {
-                    snapshot.aheadUntil = job.decided(by: cursor, aheadOf: outlook.clock)
+                    let calendars = try await schedules.calendars.all(
+                        of: job,
+                        in: record.key.tenant
+                    )
+                    let end = calendars.values.map(\.lastChange).reduce(cursor, max)
+                    snapshot.aheadUntil = job.decided(by: end, aheadOf: outlook.clock)
                 }
             }
             let ping = try await addPings(of: record, job, to: &snapshot, at: now)

@@ -78,9 +78,8 @@ package struct RunMessages: Sendable {
     /// Mails the output of the run `id`, if any, as cron would.
     package func mailOutput(of id: RunID, _ job: JobSpec, hasFailed: Bool) async {
         var (output, sent): (String?, Set<String>) = (nil, [])
-        var failure = ""
-        // Retry for an hour if the store is unavailable.
-        for _ in 0..<720 {
+        // Only an outage of the store fails here, and the runner keeps the run until it is over.
+        while !Task.isCancelled {
             do {
                 guard let run = try await host.store.anyRun(id) else { return }
                 if output == nil { output = await host.output(of: run, limit: 128 << 10) }
@@ -102,11 +101,10 @@ package struct RunMessages: Sendable {
                 }
                 return
             } catch {
-                failure = "\(error)"
+                host.log.warning("message.delayed", ["run": id.text, "why": "\(error)"])
                 await Task.pause(for: .seconds(5))
             }
         }
-        host.log.error("message.not-sent", ["run": id.text, "why": failure])
     }
 
     /// Posts `document` to the tenant's mail channel, or else sends it with this host's sendmail.
@@ -140,7 +138,7 @@ package struct RunMessages: Sendable {
             // The host's mailer has a queue of its own.
             attempt = await host.deliver(Delivery(message, by: .sendmail))
         } catch {
-            guard error.kind == .quota else { throw error }
+            guard ![.unavailable, .storageFull].contains(error.kind) else { throw error }
             host.log.error("message.not-sent", ["run": run.id.text, "why": error.detail])
             attempt = Attempt(.refused, error.detail)
         }
@@ -156,10 +154,10 @@ package struct RunMessages: Sendable {
         mail.document = MessageDocument()
         var writes = MessageKeys.writes(adding: mail, keep: .seconds(4 * 86_400))
         writes.append(MessageKeys.write(attempt, of: mail, by: host.name, at: SystemClock.wall))
-        if host.members.lacking(.mailOutcomes).isEmpty {
+        if host.members.lacking(.problemReports).isEmpty {
             writes.append(MessageKeys.write(posting: mail))
         }
-        for _ in 0..<720 where !Task.isCancelled {
+        while !Task.isCancelled {
             do throws(StoreError) {
                 try await host.store.post(writes)
                 return await host.wakeNotifier()

@@ -20,8 +20,6 @@ package enum FlowOrder: Equatable, Sendable {
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
     /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
     case abandon(UID, RunID, machine: String? = nil)
-    /// Changes nothing, but is refused if the chain that this job leads is busy.
-    case checkChainIdle(UID)
     /// Makes these pending starts of a job due now.
     case makeDue(UID, Set<TriggerID>)
     /// A dry run, which returns the order's outcome without changing anything.

@@ -32,10 +32,6 @@ extension StoreModel {
         case .rerun(let order): outcome = rerun(order)
         case .mark(let order): outcome = mark(order)
         case .cancelStarts(let starts): outcome = cancelStarts(starts)
-        case .checkChainIdle(let uid):
-            outcome.blocker = job(uid).flatMap { busyTime(inChainOf: $0) }.map {
-                .chainBusy($0)
-            }
         case .makeDue(let uid, let ids):
             for start in triggers(of: uid) where ids.contains(start.id) {
                 move(start, to: now)

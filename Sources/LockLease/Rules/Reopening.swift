@@ -24,31 +24,38 @@ package struct Reopening: Equatable, Sendable {
     package private(set) var open: [TimeRange] = []
     /// The times that have run, or may have, oldest first.
     package private(set) var decided: [TimeRange] = []
+    /// The reopened times with the gaps of `taken`; a skip that ends in these is forgotten.
+    private(set) var unrun: [TimeRange] = []
 
     /// Plans the move of `cursor`, which is after `now`.
     ///
     /// - Parameters:
     ///   - cursor: The job's cursor.
-    ///   - unrun: The ranges in which nothing was started by the schedule: skips, and the time
-    ///     before the job was created.
-    ///   - taken: The scheduled times that have a run or a pending start, as from a backfill.
+    ///   - unrun: The ranges in which nothing was started by the schedule, such as skips.
+    ///   - taken: The times that were run in another way, as by a backfill.
     ///   - now: The present time.
-    package init(from cursor: Instant, unrun: [TimeRange], taken: [Instant], at now: Instant) {
+    package init(from cursor: Instant, unrun: [TimeRange], taken: [TimeRange], at now: Instant) {
         self.cursor = cursor
-        let proven = unrun.filter { range in
-            now < range.through && range.through <= cursor && !taken.contains(where: range.contains)
-        }
-        for range in proven.sorted(by: { $0.after < $1.after }) {
-            if let last = open.indices.last, range.after <= open[last].through {
-                open[last].through = max(open[last].through, range.through)
-            } else if open.count < Self.rangeLimit - 1 {
-                open.append(range)
+        for range in unrun.sorted(by: { $0.after < $1.after })
+        where now < range.through && range.through <= cursor {
+            var joined = open
+            for part in range.without(taken) {
+                if let last = joined.indices.last, part.after <= joined[last].through {
+                    joined[last].through = max(joined[last].through, part.through)
+                } else {
+                    joined.append(part)
+                }
+            }
+            guard joined.count < Self.rangeLimit else { break }
+            open = joined
+            if let last = self.unrun.indices.last, range.after <= self.unrun[last].through {
+                self.unrun[last].through = max(self.unrun[last].through, range.through)
+            } else {
+                self.unrun.append(range)
             }
         }
         start = min(now, open.first?.after ?? now)
-        decided = open.reduce([TimeRange(after: start, through: cursor)]) { rest, range in
-            rest.flatMap { $0.without(range) }
-        }
+        decided = TimeRange(after: start, through: cursor).without(open)
     }
 }
 
@@ -57,9 +64,9 @@ extension StoreModel {
     mutating func reopen(_ job: UID, as plan: Reopening) {
         guard jobs[job]?.cursor.at == plan.cursor else { return }
         jobs[job]?.cursor.at = plan.start
-        let kept = jobs[job]?.skips.filter { end, _ in !plan.open.contains { $0.contains(end) } }
+        let kept = jobs[job]?.skips.filter { end, _ in !plan.unrun.contains { $0.contains(end) } }
         jobs[job]?.skips = kept ?? [:]
-        reopened += plan.open.map { Reopening.Removal(job: job, times: $0) }
+        reopened += plan.unrun.map { Reopening.Removal(job: job, times: $0) }
     }
 }
 
@@ -71,8 +78,7 @@ extension ClaimItem {
         else { return }
         let rest = skips.flatMap { skip -> [SkipRange] in
             let whole = TimeRange(after: skip.from, through: skip.through)
-            let parts = decided.reduce([whole]) { rest, range in rest.flatMap { $0.without(range) }
-            }
+            let parts = whole.without(decided)
             guard parts != [whole] else { return [skip] }
             return parts.map {
                 SkipRange(from: $0.after, through: $0.through, count: 0, reason: skip.reason)

@@ -77,7 +77,8 @@ package enum CalendarDocument {
         return DatedCalendar(
             current: body.spec.calendar,
             eras: body.eras,
-            since: record.createdAt
+            // An edit is older than its calendar only if the clock was ahead at the creation.
+            since: min(record.createdAt, body.eras.first?.until ?? .endOfTime)
         )
     }
 }

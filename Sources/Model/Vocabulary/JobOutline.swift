@@ -28,6 +28,7 @@ package struct JobOutline: Hashable, Sendable {
         func times(of old: Pause) -> Pause { Pause(reason: "", since: old.since, until: old.until) }
         var outline = Job(spec: spec, pause: job.pause.map(times), eras: job.eras)
         outline.plannedPauses = job.plannedPauses.map(times)
+        outline.decidedAhead = job.decidedAhead
         self.job = outline
     }
 }

@@ -9,12 +9,16 @@ package struct TimeRange: Hashable, Sendable {
 
     package func contains(_ time: Instant) -> Bool { after < time && time <= through }
 
-    /// The parts of this range that are not in `other`, oldest first.
-    package func without(_ other: Self) -> [Self] {
-        [
-            Self(after: after, through: min(through, other.after)),
-            Self(after: max(after, other.through), through: through),
-        ].filter { $0.after < $0.through }
+    /// The parts of this range that are in none of `others`, oldest first.
+    package func without(_ others: [Self]) -> [Self] {
+        others.reduce([self]) { parts, other in
+            parts.flatMap {
+                [
+                    Self(after: $0.after, through: min($0.through, other.after)),
+                    Self(after: max($0.after, other.through), through: $0.through),
+                ]
+            }.filter { $0.after < $0.through }
+        }
     }
 }
 

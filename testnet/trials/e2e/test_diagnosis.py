@@ -217,6 +217,8 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
         eventually(times)
         with clock_ahead(tenant.cluster, monkeypatch):
             eventually(lambda: max(times()) > time.time() + 80000)
+            tenant.apply("calendar", "holidays", include=["2001-01-01"])
+        tenant.add(workday={"schedule": "*/2 * * * * *", "calendar": {"except": "holidays"}, "shell": "true"})
         timeouts = itertools.count(1)
         await_cause(
             "because a clock was ahead",
@@ -229,10 +231,14 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
         upcoming = output(tenant, "job", "next", "tick", "--json") + output(tenant, "status").partition("NEXT")[2]
         promised = [datetime.fromisoformat(text).timestamp() for text in re.findall(r"\d{4}-\S{14}Z", upcoming)]
         assert promised and min(promised) > time.time() + 80000, upcoming
+        tenant.start("tick")
+        eventually(lambda: times()[-1] < time.time() + 1, what="a manual run amid the skipped times")
         count = len(times())
         tenant.rota("job", "reopen", "*")
         eventually(lambda: len(times()) >= count + 2, what="the job runs again")
-        assert len(set(times())) == len(times()), "no time has run twice"
+        scheduled = times()[: count - 1] + times()[count:]
+        assert len(set(scheduled)) == len(scheduled), "no time has run twice"
+        eventually(lambda: "succeeded" in tenant.states("workday"), what="the calendar that was made then applies")
         eventually(lambda: "clock was ahead" not in output(tenant, "status"))
 
 

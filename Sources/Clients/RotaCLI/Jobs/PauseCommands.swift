@@ -125,7 +125,11 @@ struct PauseCommands: CommandHandler {
         let request = { Endpoints.reopenJob($0) }
         _ = try await changeEach(by: request) { job in
             let next = job.status.next.map { "; it runs next at \(times.absolute($0))" } ?? ""
-            return "follows the clock" + next
+            let isDecided = job.status.codedWarnings.contains {
+                $0.code == Reasons.warnings.decidedAhead.code
+            }
+            return (isDecided ? "does not repeat times that may have run" : "follows the clock")
+                + next
         }
     }
 

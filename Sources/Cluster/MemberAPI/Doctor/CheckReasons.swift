@@ -300,9 +300,15 @@ package final class CheckReasons: Catalogue {
         "check-unreached",
         "{member} does not respond: {error}"
     )
-    package let checkThere = Sentence<NodeName>(
+    package let checkThere = Sentence<NodeName>("check-there", "on {member}: rota doctor --local")
+    /// Only members of release 0.4.0 give this advice, and the next.
+    package let openAddress = Sentence<String>(
+        "check-open-address",
+        "in the firewall, open {address}, UDP and TCP"
+    )
+    package let openPort = Sentence<NodeName>(
         "check-open-port",
-        "on {member}: rota doctor --local"
+        "open that port in the firewall; on {member}: rota doctor --local"
     )
     package let cannotOpenFiles = Sentence<String>(
         "check-cannot-open-files",

@@ -1,6 +1,7 @@
 // Has alerts sent for the problems that only a master can find.
 
 internal import API
+internal import Gossip
 internal import MemberAPI
 internal import Membership
 internal import Messages
@@ -22,6 +23,11 @@ struct ProblemReporter {
         await master.monitor.loop("listed-problems", every: master.settings.timings.selfCheck) {
             // A round in which the store does not respond must not confirm the one before.
             let former = exchange(&suspects, with: [])
+            // An older notifier would misread the report, and an older master would not renew it.
+            guard master.members.lacking(.problemReports).isEmpty else {
+                master.nodeWatch.record(notifierStall: nil)
+                return try await master.store.report(listed: [])
+            }
             guard master.isFirstMaster else { return master.nodeWatch.record(notifierStall: nil) }
             let entries = try await problems().filter { ListedProblem.covers($0.incident.topic) }
             var lasting = entries.filter { former.contains($0.incident.topic) }

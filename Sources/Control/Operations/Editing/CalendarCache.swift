@@ -12,7 +12,8 @@ package actor CalendarCache {
     private static let calendarMarker = Array("\"calendar\"".utf8)
 
     private let replica: Replica
-    private var cached: [ObjectKey: (digest: Digest, calendar: DatedCalendar)] = [:]
+    private var cached: [ObjectKey: (digest: Digest, createdAt: Instant, calendar: DatedCalendar)] =
+        [:]
 
     package init(replica: Replica) {
         self.replica = replica
@@ -28,12 +29,12 @@ package actor CalendarCache {
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             guard let record = try await replica.object(key) else { continue }
             if let known = cached[key], known.digest == record.digest,
-                known.calendar.since == record.createdAt
+                known.createdAt == record.createdAt
             {
                 found[name] = known.calendar
             } else if let calendar = ifValid({ try CalendarDocument.decode(record) }) {
                 if cached.count >= Self.limit { cached.removeAll() }
-                cached[key] = (record.digest, calendar)
+                cached[key] = (record.digest, record.createdAt, calendar)
                 found[name] = calendar
             }
         }

@@ -1,6 +1,7 @@
 // Undoes what a clock that was ahead has done to a job's future.
 
 package import Vocabulary
+package import CronEval
 internal import Gossip
 internal import LockLease
 internal import Manifests
@@ -34,13 +35,15 @@ package struct ReopeningService: OperationService {
             guard case .change(let id) = intent else { return record }
             let now = clock.now
             try await makeStartsDue(of: record, job.spec, at: now, as: caller)
+            try await repairCalendars(of: job, at: now, as: caller)
             guard let cursor = try await store.cursors(of: [record.uid])[record.uid],
                 job.decided(by: cursor, aheadOf: now) != nil
             else { return record }
-            try editor.requireSupport(for: .reopenedTimes)
-            let plan = cursor > now ? try await plan(for: record, from: cursor, at: now) : nil
+            let plan = cursor > now ? try await plan(record, job, from: cursor, at: now) : nil
             var reopened = job.withoutEdits(after: now)
             reopened.decidedAhead += plan?.decided ?? []
+            guard reopened != job || plan != nil else { return record }
+            try editor.requireSupport(for: .reopenedTimes)
             var edit = Editor.put(reopened, over: record)
             edit.reopening = plan
             let trail = EditTrail(by: caller.source, at: now).writes(for: edit, replacing: record)
@@ -49,13 +52,15 @@ package struct ReopeningService: OperationService {
         }
     }
 
+    /// Returns `nil` if no time can be reopened.
     private func plan(
-        for job: ObjectRecord,
+        _ record: ObjectRecord,
+        _ job: Job,
         from cursor: Instant,
         at now: Instant
-    ) async throws -> Reopening {
+    ) async throws -> Reopening? {
         let skips = try await store.skips(
-            of: job.uid,
+            of: record.uid,
             from: now,
             through: cursor,
             limit: Self.skipLimit
@@ -64,22 +69,56 @@ package struct ReopeningService: OperationService {
         var unrun = skips.filter { $0.reason != .history }.map {
             TimeRange(after: $0.from, through: $0.through)
         }
-        if job.createdAt > now { unrun.append(TimeRange(after: now, through: job.createdAt)) }
-        var taken = try await store.waitingTriggers(of: job.uid).map(\.key)
+        // An edit moves the cursor beyond the last time that was on the schedule.
+        let last = try await editor.timeline(of: record, job).timeIgnoringCalendars(
+            atOrBefore: cursor
+        )
+        if job.uncertainThrough.map({ $0 <= now }) ?? true {
+            unrun.append(TimeRange(after: max(now, last ?? now), through: cursor))
+        }
+        if record.createdAt > now { unrun.append(TimeRange(after: now, through: record.createdAt)) }
+        let taken = try await takenTimes(of: record, since: unrun.map(\.after).min() ?? now)
+        let plan = Reopening(from: cursor, unrun: unrun, taken: taken, at: now)
+        return plan.open.isEmpty ? nil : plan
+    }
+
+    /// The times that a backfill or a mark has dealt with, or that have a run for another reason.
+    private func takenTimes(of job: ObjectRecord, since: Instant) async throws -> [TimeRange] {
+        var keys = try await store.waitingTriggers(of: job.uid).map { ($0.key, $0.cause) }
+        var marked: [Instant] = []
         var page = RunFilter.matching(job: job.uid, limit: 1_000)
-        page.from = unrun.map(\.after).min() ?? now
+        page.from = since
         while case let runs = try await store.runs(page), let last = runs.last {
-            taken += runs.map(\.key)
+            keys += runs.map { ($0.key, $0.cause) }
+            marked += runs.filter(\.values.isMarkedOutcome).map(\.key.scheduledTime)
             page.before = last.id
         }
-        // Only a backfill can have run a time that the schedule has skipped.
-        let backfilled = try await BackfillService(editor: editor).backfilledRanges(of: job).map(
-            \.scheduledTimes
-        )
-        unrun.removeAll { range in
-            backfilled.contains { $0.lowerBound <= range.through && range.after < $0.upperBound }
+        // A manual start has a time of its own, which is none of the schedule's.
+        let manual = keys.compactMap { key, cause -> Instant? in
+            if case .manual = cause, key.attempt == 1 { key.scheduledTime } else { nil }
         }
-        return Reopening(from: cursor, unrun: unrun, taken: taken.map(\.scheduledTime), at: now)
+        let times = Set(keys.map(\.0.scheduledTime)).subtracting(manual).union(marked)
+        let backfilled = try await BackfillService(editor: editor).backfilledRanges(of: job)
+        return (backfilled.map(\.scheduledTimes) + times.map { $0...$0 }).map {
+            TimeRange(after: $0.lowerBound - .milliseconds(1), through: $0.upperBound)
+        }
+    }
+
+    /// Lets the present definitions of the job's calendars apply from `now` on.
+    private func repairCalendars(of job: Job, at now: Instant, as caller: Caller) async throws {
+        for name in job.spec.rules.calendar?.names ?? [] {
+            let key = ObjectKey(tenant: caller.tenant, kind: .calendar, name: name)
+            guard let record = try await editor.current(key), var body = record.validCalendar,
+                try CalendarDocument.decode(record).lastChange.isAhead(of: now)
+            else { continue }
+            try editor.requireSupport(for: .reopenedTimes)
+            let former = body.eras.first { $0.until > now }?.calendar ?? body.spec.calendar
+            body.eras = body.eras.filter { $0.until < now }.suffix(CalendarBody.eraLimit - 1)
+            body.eras.append(DatedCalendar.Era(calendar: former, until: now))
+            let bytes = CalendarDocument.encodeBody(body)
+            let edit = Editor.put(bytes, as: key, expecting: .unchanged(record))
+            _ = try await editor.change(edit, as: caller, .once)
+        }
     }
 
     private func makeStartsDue(
@@ -103,9 +142,10 @@ package struct ReopeningService: OperationService {
 }
 
 extension Job {
-    /// The time up to which the job's schedule is decided, if that is far ahead of `now`.
+    /// The time up to which the job's schedule is decided from `now` on, if that is far ahead.
     package func decided(by cursor: Instant, aheadOf now: Instant) -> Instant? {
-        let end = max(cursor, eras.last?.until ?? cursor)
+        let kept = decidedAhead.first { $0.contains(now) }?.through
+        let end = max(cursor, eras.last?.until ?? cursor, kept ?? cursor)
         return end.isAhead(of: now) ? end : nil
     }
 
@@ -125,13 +165,21 @@ extension Job {
 extension Trigger {
     /// Whether the start is due later than its job, which has `spec`, can have asked for.
     package func isAhead(of now: Instant, _ spec: JobSpec) -> Bool {
+        // The end of a wait for upstream jobs depends on their times, and has to stay after them.
+        guard cause != .after else { return false }
         var delay = spec.flow.cooldown ?? .zero
-        if cause == .after { delay += spec.flow.within }
         if key.attempt > 1 {
             // A server or a handler may ask for any delay.
             guard spec.task.kind != .http, spec.task.kind != .worker else { return false }
             delay += spec.retries.backoffLimit
         }
+        // An edit may have shortened the delay since the start was queued.
+        if !key.scheduledTime.isAhead(of: now), !cause.isBackfill { delay += .seconds(86_400) }
         return notBefore.isAhead(of: now + delay)
     }
+}
+
+extension DatedCalendar {
+    /// The time from which the present definition applies.
+    package var lastChange: Instant { eras.last?.until ?? since }
 }

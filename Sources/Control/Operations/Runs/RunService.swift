@@ -152,7 +152,7 @@ package struct RunService: OperationService {
     /// Cancels one pending start, by the `id` shown in listings.
     ///
     /// - Throws: If no pending start has that id, possibly because it has begun.
-    /// - Complexity: One read of the store, and one write.
+    /// - Complexity: One look-up of the store, and one write.
     package func cancelStart(
         _ id: String,
         as caller: Caller

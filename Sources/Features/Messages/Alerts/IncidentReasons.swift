@@ -21,6 +21,7 @@ package final class IncidentReasons: Catalogue {
         "chain-starved",
         "{at} was skipped, since {job} did not end in time"
     )
+    /// Only incidents that release 0.4.0 has stored have this reason.
     package let startOverdue = Sentence<Instant, String>(
         "start-overdue",
         "it was due at {due}; see rota why {job} --at {due}"

@@ -87,6 +87,8 @@ package final class OverdueReasons: Catalogue {
         "mail-not-sent",
         "a run's output could not be mailed to {recipient}: {error}"
     )
+    /// Only a notifier of release 0.4.0 gives this cause.
+    package let slotsBusy = PlainSentence("overdue-slots-busy", "no eligible node has a free slot")
     package let returned = Sentence<Reason?>(
         "overdue-given-back",
         "for a node that can start it: nodes keep claiming the run and releasing it[[ ({why})]]"

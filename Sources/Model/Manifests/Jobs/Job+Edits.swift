@@ -17,6 +17,8 @@ extension Job {
         if newSpec.rules.jitter != spec.rules.jitter, let last = job.eras.indices.last {
             job.eras[last].keepsDelay = true
         }
+        let window = max(spec.catchUpWindow, newSpec.catchUpWindow)
+        job.decidedAhead.removeAll { $0.through + window < time }
         job.spec = newSpec
         return job
     }

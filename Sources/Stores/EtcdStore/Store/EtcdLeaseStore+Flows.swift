@@ -25,16 +25,22 @@ extension EtcdLeaseStore {
     package func dryRunClaims(_ query: ClaimQuery) async throws(StoreError) -> ClaimDryRun {
         try await ready()
         var slice = slice()
-        // This finds long backlogs in the cache, whereas a read for each job would not.
-        slice.revision = try await loadAllWaiting(into: &slice)
-        try await load(jobs: query.jobs.sorted(), into: &slice)
+        // One pass over all starts finds long backlogs in the cache, and saves a read for each job.
+        let readsAll = query.jobs.count > 1
+        if readsAll {
+            slice.revision = try await loadAllWaiting(into: &slice)
+            try await load(jobs: query.jobs.sorted(), into: &slice)
+        } else {
+            slice.revision = try await read([.one(keys.counters)]).revision
+            try await load(waitingFor: Array(query.jobs), into: &slice)
+        }
         let quotas = try await read([quotaRange], at: slice.revision).responses[0]
         try await loadQuotas(quotas, at: slice.revision, into: &slice)
         while true {
             var trial = slice.model
             let result = trial.dryRunClaims(query, at: gateway.clock)
             guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
-            try await load(missing, hasStarts: true, into: &slice)
+            try await load(missing, hasStarts: readsAll, into: &slice)
         }
     }
 

@@ -129,8 +129,7 @@ extension EtcdLeaseStore {
     package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
         try await ready()
         var slice = slice()
-        try await load(jobs: [job], into: &slice)
-        if slice.hasWaiting(job) { try await load(allWaitingFor: job, into: &slice) }
+        try await load(waitingFor: [job], into: &slice)
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
@@ -141,12 +140,28 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> TriggerPage {
         try await ready()
         var slice = slice()
-        slice.revision = try await loadAllWaiting(into: &slice)
-        let all = slice.model.waitingTriggers(filter, limit: .max).triggers
-        // A race with the deletion of a job may have left one of its triggers behind.
-        try await load(jobs: Set(all.map(\.key.job)).sorted(), into: &slice)
-        let live = all.filter { slice.model.jobs[$0.key.job]?.cursor.isDeleted != true }
-        return TriggerPage(live, limit: bounded(limit))
+        if case .repetitions(let jobs) = filter {
+            try await load(waitingFor: jobs, into: &slice)
+        } else {
+            slice.revision = try await loadAllWaiting(into: &slice)
+        }
+        let (all, limit) = (slice.model.waitingTriggers(filter, limit: .max), bounded(limit))
+        var live: [Trigger] = []
+        for page in all.triggers.slices(ofAtMost: limit + 1) where live.count <= limit {
+            // A race with the deletion of a job may have left one of its triggers behind.
+            let unread = Set(page.map(\.key.job)).filter { slice.model.jobs[$0] == nil }
+            try await load(jobs: unread.sorted(), into: &slice)
+            live += page.filter { slice.model.jobs[$0.key.job]?.cursor.isDeleted != true }
+        }
+        return TriggerPage(live, limit: limit)
+    }
+
+    /// Loads `jobs` with all their triggers.
+    func load(waitingFor jobs: [UID], into slice: inout EtcdSlice) async throws(StoreError) {
+        try await load(jobs: jobs, into: &slice)
+        for job in jobs where slice.hasWaiting(job) {
+            try await load(allWaitingFor: job, into: &slice)
+        }
     }
 
     package func cancel(
