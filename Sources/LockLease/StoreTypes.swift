@@ -405,6 +405,33 @@ package struct RecentRuns: Equatable, Sendable {
     }
 }
 
+extension LeaseStore {
+    /// ``recentRuns(of:count:)`` without the ended runs that a wrong clock has dated after `now`.
+    package func recentRuns(
+        of jobs: [UID],
+        count: Int,
+        at now: Instant
+    ) async throws(StoreError) -> RecentRuns {
+        var recent = try await recentRuns(of: jobs, count: count)
+        for (job, found) in recent.runs
+        where found.contains(where: { !$0.state.isOpen && $0.claimedAt.isAhead(of: now) }) {
+            var filter = RunFilter()
+            (filter.job, filter.limit, filter.before) = (job, count, .bound(after: now))
+            filter.states = Set(RunState.allCases.filter { !$0.isOpen })
+            recent.runs[job] = try await (found.filter(\.state.isOpen) + runs(filter))
+                .sorted { $0.id > $1.id }
+        }
+        return recent
+    }
+}
+
+extension RunID {
+    /// An id above those of all runs so far, except those that a wrong clock has dated ahead.
+    package static func bound(after now: Instant) -> Self {
+        RunID(first(at: now + Instant.aheadTolerance))
+    }
+}
+
 /// The retention limits for skips, tombstones, change batches and events.
 package struct StoreRetention: Equatable, Sendable {
     /// How long skips are kept; rows beyond each job's own ``Retention`` are removed as well.

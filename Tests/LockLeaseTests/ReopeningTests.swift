@@ -84,3 +84,13 @@ import Vocabulary
         #expect(skips == [10...990, 1_000...1_010].map(Self.range))
     }
 }
+
+@Suite struct `Runs that a wrong clock has dated ahead` {
+    @Test func `do not push the real ones out of the history`() {
+        var pruner = RunPruner(keeping: 1, for: .seconds(600), at: Bench.at(100))
+        let pruned = [9_000, 8_000, 90, 80].map {
+            pruner.shouldPrune(finishedAt: Bench.at($0), isFailure: false)
+        }
+        #expect(pruned == [false, false, false, true])
+    }
+}

@@ -36,7 +36,8 @@ package actor LastRuns {
     /// `hasAllEvents` says whether every node writes events. If not, all jobs are queried again.
     package func all(
         of jobs: [[String: JobSummary]],
-        hasAllEvents: Bool
+        hasAllEvents: Bool,
+        at now: Instant
     ) async throws(StoreError) -> [UID: Run?] {
         while isReading {
             do { try await Task.sleep(for: .milliseconds(2)) } catch {
@@ -47,9 +48,13 @@ package actor LastRuns {
         defer { isReading = false }
         if !hasAllEvents { position = nil }
         try await applyEvents()
-        let unknown = jobs.flatMap { $0.values.map(\.uid).filter { runs.index(forKey: $0) == nil } }
+        let unknown = jobs.flatMap {
+            $0.values.map(\.uid).filter {
+                runs[$0].map { $0?.claimed.isAhead(of: now) == true } ?? true
+            }
+        }
         for batch in unknown.slices(ofAtMost: 500) {
-            let found = try await store.recentRuns(of: Array(batch), count: 1).runs
+            let found = try await store.recentRuns(of: Array(batch), count: 1, at: now).runs
             for job in batch {
                 if let run = found[job]?.first(where: { !$0.state.isOpen }) {
                     runs[job] = Run(try await store.representativeRun(for: run), newest: run.id)

@@ -110,6 +110,8 @@ package struct WhyFacts: Sendable {
     package var podWait: Reason?
     /// The usage of the job's pool.
     package var pool: Reason?
+    /// The runs that hold the slots of that pool, oldest first, if the job has to wait.
+    package var poolHolders: [RunRecord] = []
     /// What decides whether the job's work can start now; `nil` if it is deleted.
     package var waits: JobWaits?
     /// The job's timer summary, if it takes timers and the query names no time.

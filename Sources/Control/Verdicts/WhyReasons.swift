@@ -76,6 +76,18 @@ package final class WhyReasons: Catalogue {
         "oldest-timer-due",
         "the oldest has been due since {since}[[, and is waiting {wait}]]"
     )
+    package let dueByPings = PlainSentence(
+        "due-by-pings",
+        "outside Rota, and reports by pings to a member that has the setting compat: ping"
+    )
+    package let oldestWaits = Sentence<Instant, Reason>(
+        "oldest-start-waits",
+        "the oldest, due at {due}, is waiting {wait}"
+    )
+    package let poolHolder = Sentence<RunID, String, Instant>(
+        "pool-holder",
+        "run {run} of {job} has held one since {since}"
+    )
     package let poolUse = Sentence<String, Int, Int>(
         "pool-use",
         "{pool} has {running} of {limit} slots in use"

@@ -53,10 +53,13 @@ package struct WhyReport: Equatable, Sendable {
         }
         for refusal in facts.refusals { add(.refused, refusal) }
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { add(.chain, reason) }
-        if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { add(.pool, pool) }
+        explainPool(facts)
         for quota in facts.quotas where verdict != .ran { add(.quota, quota) }
         let others = facts.waiting.count { $0.key.scheduledTime != facts.at }
         if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
+        if others == facts.waiting.count, let wait = facts.waits?.due().first, !wait.isImminent {
+            add(.more, Reasons.why.oldestWaits(wait.scheduledTime, wait.reason))
+        }
         if let end = facts.waits?.store.cooldownEnd, end > facts.now, verdict != .waiting {
             add(.waiting, Reasons.waits.awaitsCooldown(end))
         }
@@ -141,12 +144,21 @@ package struct WhyReport: Equatable, Sendable {
         causes.append(reason)
     }
 
+    private mutating func explainPool(_ facts: WhyFacts) {
+        guard verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool else { return }
+        add(.pool, pool)
+        for run in facts.poolHolders.prefix(3) {
+            add(.more, Reasons.why.poolHolder(run.id, run.name.name, run.claimedAt))
+        }
+    }
+
     private static func due(_ facts: WhyFacts) -> Reason {
         if let first = facts.chainRoot?.name {
             return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.upstreamJobs, first)
         }
         guard let schedule = facts.effective.schedule else {
             if facts.isDeleted { return Reasons.why.scheduleNotKept() }
+            if case .ping = facts.job.spec.task { return Reasons.why.dueByPings() }
             guard facts.job.spec.timers != nil else { return Reasons.why.dueOnlyManually() }
             return Reasons.why.dueByTimers(facts.name)
         }
@@ -393,8 +405,12 @@ package struct WhyReport: Equatable, Sendable {
         }
         if let remedy = texts.remedy { remedies.append(remedy) }
         guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }
-        // The pending start replaces the skipped one.
-        if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil { return }
+        // The pending start replaces the skipped one, and a backfill would wait behind it.
+        if skip.reason == .overlap,
+            facts.job.spec.flow.cooldown != nil || facts.pool != nil && !facts.waiting.isEmpty
+        {
+            return
+        }
         guard !facts.mayBeBackfilled else { return explainPrunedBackfill(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
     }

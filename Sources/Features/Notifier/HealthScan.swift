@@ -1,6 +1,7 @@
 // Raises incidents from health scans: periodic checks for problems that produce no event.
 
 internal import Gossip
+internal import LockLease
 internal import Messages
 internal import Operations
 internal import Verdicts
@@ -229,8 +230,11 @@ struct HealthScan {
             alerts.raise(wait: late, because: reason(wait), at: now)
             isListed = true
         }
+        // If a run of the job itself is in the way, the skip says all there is.
+        if let wait = job.lateWait, !wait.isImminent, wait.obstacle != .refused(.overlap) {
+            alerts.record(wait: wait.reason, due: wait.scheduledTime, of: job.key, at: now)
+        }
         if let wait = job.waits.first(where: { $0.work == .scheduledTime($0.scheduledTime) }) {
-            if !wait.isImminent { alerts.record(wait: wait.reason, of: job.key, at: now) }
             if wait.since + spec.startDeadline < now {
                 let missed = incident(.notStarted, reason(wait), wait)
                 alerts.raise(modified(missed) { $0.describe(reason(wait)) }, at: now)

@@ -23,6 +23,9 @@ package struct TimeRange: Hashable, Sendable {
 }
 
 extension Instant {
+    /// How far a stored time may be after the present, because clocks differ.
+    package static let aheadTolerance = Duration.seconds(60)
+
     /// Whether this record of something past is too far after `now` for clocks that merely differ.
-    package func isAhead(of now: Instant) -> Bool { self > now + .seconds(60) }
+    package func isAhead(of now: Instant) -> Bool { self > now + Self.aheadTolerance }
 }

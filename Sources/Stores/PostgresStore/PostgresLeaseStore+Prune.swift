@@ -90,7 +90,7 @@ extension PostgresLeaseStore {
                     row_number() OVER (ORDER BY id DESC) AS place, row_number() OVER (
                         PARTITION BY state IN ('succeeded', 'skipped')
                         ORDER BY id DESC) AS own_place
-                FROM closed_run WHERE closed_run.uid=cursor.uid) AS run
+                FROM closed_run WHERE closed_run.uid=cursor.uid AND finished_at<=$3) AS run
             WHERE cursor.uid=ANY($2) AND (finished_at<$1-keep_ms OR place>keep_runs
                 AND (is_good OR own_place>least(keep_runs, \(RunPruner.keptFailures))))
             """
@@ -98,8 +98,9 @@ extension PostgresLeaseStore {
         // Visit the jobs that ran recently, and one page (`slice`) of all jobs. `advance` splits
         // them into batches, and remembers where the next call's page starts.
         for jobs in pruneSchedule.advance(over: slice, active: active) {
-            let ids = try client.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
-                .all("a run") { $0.text() }
+            let horizon = now + Instant.aheadTolerance
+            let step = Step(sql, [.instant(now), .texts(Array(jobs)), .instant(horizon)])
+            let ids = try client.sweep([step])[0].all("a run") { $0.text() }
             for start in stride(from: 0, to: ids.count, by: RunPruneSchedule.pageSize) {
                 let some = Array(ids[start..<min(start + RunPruneSchedule.pageSize, ids.count)])
                 count += try sweep([

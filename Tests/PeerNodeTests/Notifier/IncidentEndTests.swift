@@ -27,6 +27,19 @@ import Vocabulary
         #expect(endings == [isMarked ? .ended : .recovered])
     }
 
+    @Test(arguments: [-86_400, 0])
+    func `by a backfill needs the failed time or a later one`(offset: Int) {
+        var run = fixture.run(.failed)
+        fixture.tell(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
+        fixture.pass(seconds: 5)
+        let time = run.key.scheduledTime + .seconds(offset)
+        run = fixture.run(.succeeded)
+        (run.key, run.cause) = (RunKey(job: run.key.job, scheduledTime: time), .backfill(by: "ann"))
+        fixture.tell(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
+        fixture.pass(seconds: 5)
+        #expect(endings == (offset == 0 ? [.recovered] : []))
+    }
+
     @Test(arguments: [false, true])
     func `is no recovery if an overdue start was cancelled`(hasStarted: Bool) {
         let run = fixture.run(.open)

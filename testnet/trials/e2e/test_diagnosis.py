@@ -84,11 +84,15 @@ def test_a_backlog_changes_no_answer_about_other_jobs(browser: Browser, store: s
         tenant.start("train")
         all_say(browser, tenant, "report", "for a free slot in the pool db")
         all_say(browser, tenant, "train", "gpu")
+        assert "of hog has held one" in output(tenant, "why", "report")
         (pool,) = tenant.cluster.all("pools")
         assert (pool["status"]["running"], pool["status"]["waiting"]) == (1, 1)
         (start,) = tenant.cluster.ask("GET", "triggers", job="report")["items"]
         tenant.rota("run", "kill", str(start["id"]), "--yes")
         assert not tenant.cluster.ask("GET", "triggers", job="report")["items"]
+        tenant.rota("policy", "set", "ops", "late_by=15m")
+        tenant.add(often={"schedule": "@every 15s", "pool": "db", "shell": "true"})
+        all_say(browser, tenant, "often", "for a free slot in the pool db")
 
 
 def test_a_full_node_says_who_holds_its_slots(browser: Browser) -> None:
@@ -218,7 +222,7 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
         with clock_ahead(tenant.cluster, monkeypatch):
             eventually(lambda: max(times()) > time.time() + 80000)
             tenant.apply("calendar", "holidays", include=["2001-01-01"])
-        tenant.add(workday={"schedule": "*/2 * * * * *", "calendar": {"except": "holidays"}, "shell": "true"})
+        tenant.add(workday={"schedule": "*/2 * * * * *", "calendar": {"except": ["holidays"]}, "shell": "true"})
         timeouts = itertools.count(1)
         await_cause(
             "because a clock was ahead",
@@ -239,6 +243,8 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
         scheduled = times()[: count - 1] + times()[count:]
         assert len(set(scheduled)) == len(scheduled), "no time has run twice"
         eventually(lambda: "succeeded" in tenant.states("workday"), what="the calendar that was made then applies")
+        last = tenant.cluster.ask("GET", "jobs/tick")["status"]["last"]
+        assert datetime.fromisoformat(last["claimed"]).timestamp() <= time.time(), "the last run is the last by the right clock"
         eventually(lambda: "clock was ahead" not in output(tenant, "status"))
 
 

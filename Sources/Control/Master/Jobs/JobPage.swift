@@ -146,7 +146,9 @@ struct JobPage {
 
 extension MasterContext {
     func recentRuns(of jobs: [ObjectRecord], count: Int) async throws(Problem) -> RecentRuns {
-        try await withStore { try await $0.recentRuns(of: jobs.map(\.uid), count: max(1, count)) }
+        try await withStore {
+            try await $0.recentRuns(of: jobs.map(\.uid), count: max(1, count), at: clock.now)
+        }
     }
 
     /// Each job's last run, from the cache or else the store; `jobs` has a dictionary per tenant.
@@ -154,7 +156,8 @@ extension MasterContext {
         try await withStore { _ in
             try await lastRuns.all(
                 of: jobs,
-                hasAllEvents: gossip.members.lacking(.runEvents).isEmpty
+                hasAllEvents: gossip.members.lacking(.runEvents).isEmpty,
+                at: clock.now
             )
         }
     }

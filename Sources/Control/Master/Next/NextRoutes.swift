@@ -39,7 +39,7 @@ struct NextRoutes: RouteGroup {
             return UpcomingView { view in
                 view.items = open.map { Encoded($0.start) }
                 view.jobs = found.jobs
-                view.isComplete = found.isComplete && isAll && open.count == items.count
+                view.isComplete = found.isComplete && isAll
                 view.respondedAt = now
             }
         }

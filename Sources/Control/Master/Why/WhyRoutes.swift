@@ -128,7 +128,9 @@ struct WhyRoutes: RouteGroup {
         var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
         if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil {
-            let keys = try await master.runs(of: job, limit: 1).map(\.key) + waiting.map(\.key)
+            var last = RunFilter.matching(job: job, limit: 1)
+            last.before = .bound(after: now)
+            let keys = try await master.runs(last).map(\.key) + waiting.map(\.key)
             let withdrawnAt = newest.withdrawnAt ?? .startOfTime
             requested = keys.map(\.scheduledTime).filter { $0 > withdrawnAt }.max()
         }
@@ -181,7 +183,8 @@ struct WhyRoutes: RouteGroup {
             keys += try await master.runs(open).map(\.key)
         }
         let steps = try await master.withStore { try await $0.stepInstants(of: root) }
-        return Set(steps + keys.map(\.scheduledTime).filter { $0 <= now }).sorted()
+        let past = steps.filter { !$0.isAhead(of: now) }
+        return Set(past + keys.map(\.scheduledTime).filter { $0 <= now }).sorted()
     }
 
     /// Why the Pod of an open run has not started, if it has not.
@@ -211,6 +214,8 @@ struct WhyRoutes: RouteGroup {
         let pool = try await master.withStore { try await $0.dryRunClaims(query) }.pools.values
             .first
         facts.pool = pool.map { Reasons.why.poolUse(name, $0.used, $0.limit) }
+        guard let pool, pool.used > 0, !facts.waiting.isEmpty, caller.app == nil else { return }
+        facts.poolHolders = try await master.withStore { try await $0.runs(inPool: query.pools[0]) }
     }
 
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)

@@ -124,6 +124,7 @@ extension AlertMachine {
 
     /// Resolves the incidents that were open because the job of `run` had not started.
     package mutating func handleStart(_ run: RunRecord) {
+        lastWaits[run.name] = nil
         if let id = open[run.topic(.overdue)], !run.isMark { incidents[id]?.hasSeenStart = true }
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
             // The incident of a job that always overlaps itself would flap with every start.
@@ -221,8 +222,10 @@ extension AlertMachine {
         for topic in [run.topic(.failed), run.topic(.lost)] {
             // Both timestamps come from the store's clock, never from the notifier's.
             guard let incident = self[topic], incident.last <= end.time else { continue }
-            // The last shard of an older scheduled time may be claimed after a newer one's shard.
-            if run.cause.isShard, let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),
+            // A backfill, or the last shard of an older time, may be claimed after the failed run.
+            if run.cause.isShard || run.cause.isBackfill,
+                let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),
+                !failed.isAhead(of: end.time),
                 run.key.scheduledTime < failed
             {
                 continue
@@ -326,7 +329,12 @@ extension AlertMachine {
             let reason = Reasons.incidents.timeSkipped(time, why, skip.name.name)
             var incident = skip.incident(.notStarted, reason.text)
             switch skip.range.reason {
-            case .overlap: incident[.overlap] = skip.time.description
+            case .overlap:
+                incident[.overlap] = skip.time.description
+                guard let (wait, due, _) = lastWaits[skip.name], due < time else { break }
+                incident.describe(
+                    Reasons.overdue.skippedBehindWait(time, due, wait, skip.name.name)
+                )
             case .store: incident.cause = .store(in: skip.name.tenant)
             default:
                 guard let wait = lastWaits[skip.name]?.reason else { break }

@@ -62,7 +62,7 @@ package struct AlertMachine: Sendable {
     var refreshed: [String: Instant] = [:]
 
     /// What each job was last seen waiting for, to explain a time that it then misses.
-    var lastWaits: [ObjectKey: (reason: Reason, at: Instant)] = [:]
+    var lastWaits: [ObjectKey: (reason: Reason, due: Instant, at: Instant)] = [:]
     /// When the reason of each incident about a wait, by id, was last replaced.
     private var describedAt: [String: Instant] = [:]
 
@@ -148,9 +148,9 @@ package struct AlertMachine: Sendable {
         if let id = open[incident.topic] { describedAt[id] = now }
     }
 
-    /// Remembers what `job` is waiting for, in case its time is then skipped as missed.
-    package mutating func record(wait: Reason, of job: ObjectKey, at now: Instant) {
-        lastWaits[job] = (wait, now)
+    /// Remembers what `job` is waiting for, in case one of its times is then skipped.
+    package mutating func record(wait: Reason, due: Instant, of job: ObjectKey, at now: Instant) {
+        lastWaits[job] = (wait, due, now)
     }
 
     /// Raises an incident that covers several problems; each new problem sends a new alert.

@@ -69,11 +69,15 @@ package final class OverdueReasons: Catalogue {
         "skipped-after-wait",
         "{at} was skipped ({why}) after waiting {wait}; see rota why {job} --at {at}"
     )
-    package let firstPing = Sentence<Instant, String>(
+    package let skippedBehindWait = Sentence<Instant, Instant, Reason, String>(
+        "skipped-behind-wait",
+        "{at} was skipped, since the run due at {due} is still waiting {wait}; see rota why {job}"
+    )
+    package let firstPing = Sentence<Instant>(
         "overdue-first-ping",
         """
-        the job has never been pinged, although its first ping was due at {due}; rota job show \
-        {job} has the address
+        the job has never been pinged, although its first ping was due at {due}; have the \
+        host that does the work ping a member that has the setting compat: ping
         """
     )
     package let decidedAhead = Sentence<[String], Int?, Instant>(

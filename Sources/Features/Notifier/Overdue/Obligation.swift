@@ -59,7 +59,6 @@ package struct Obligation: Sendable {
         self.cause = cause
         if case .scheduledTime(let key) = work { time = key.scheduledTime }
         if case .start(let key) = work { time = key.scheduledTime }
-        if case .firstPing(_, let due) = work { time = due }
     }
 
     /// Creates the obligation that the unfinished `run` had missed by `cutoff`, if any.
@@ -123,7 +122,7 @@ package struct Obligation: Sendable {
         case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name, time)
         case .podRequest(let run, let error): texts.podRequest(run, error, job.name, time)
         case .missingPing: texts.missingPing()
-        case .firstPing(_, let due): texts.firstPing(due, job.name)
+        case .firstPing(_, let due): texts.firstPing(due)
         case .catchUp(let window): texts.catchUp(window, cause)
         }
     }
