@@ -12,9 +12,8 @@ import Vocabulary
             await desk.done("job set extract overlap=queue")
             for _ in 1...2 { await desk.done("job run extract") }
             let starts = await desk.done("run list --state waiting -o json").document
-            #expect(
-                starts.each("waits") == Array(repeating: "for an eligible node", count: 2)
-            )
+            let noNode: Value = "for an eligible node: no nodes are known"
+            #expect(starts.each("waits") == [noNode, noNode])
             _ = try await chain.runs.take()
             let rest = await desk.done("run list --state waiting -o json").document
             #expect(rest.each("waits") == ["for the current run to end"])

@@ -24,10 +24,10 @@ struct `Starts that wait` {
         let item = try #require(first["items"]?.array?.first)
         #expect(item["job"] == "a" && item["cause"] == "manual" && item["state"] == "waiting")
         #expect(item["cause_detail"]?.string?.isEmpty == false)
-        #expect(item["waits"] == "for an eligible node")
+        #expect(item["waits"] == "for an eligible node: no nodes are known")
         // There is room for one at a time, but none is under way.
         let rest = try await yard.ask("GET", "/v1/triggers?job=a").document["items"]?.array
-        #expect(rest?.last?["waits"] == "for an eligible node")
+        #expect(rest?.last?["waits"] == item["waits"])
         #expect(try await listed() == ids)
         #expect(try await listed("/v1/triggers?job=b") == [ids[3]])
 

@@ -46,7 +46,7 @@ package struct JobWaits: Sendable {
         )
     }
 
-    /// The first obstacle in the order: pause, time, placement, the store, the nodes' capacity.
+    /// The first obstacle in the order: pause, time, overlap, placement, the store, the nodes.
     private func obstacle(to work: Diagnosis.Work, _ start: Trigger?) -> Diagnosis.Obstacle {
         // The store enforces only a pause without an end, and the nodes enforce the others.
         if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }
@@ -56,6 +56,7 @@ package struct JobWaits: Sendable {
             return .refused(.notDue)
         }
         if start?.cause.isBackfill == true, !isFirst { return .earlierBackfill }
+        if start != nil, first?.refusal == .overlap { return .refused(.overlap) }
         guard !placement.eligible.isEmpty else { return placement.obstacle(to: job.spec) }
         let refusal: ClaimRefusal?
         switch work {
