@@ -186,12 +186,12 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
     @Test func `never add up to more than there is`() {
         var chance = SeededGenerator(seed: 35)
         var table = ShareTable(slots: 40)
-        var held: [ShareTable.Holder] = []
+        var held: [Holdings.Holder] = []
         var most = 0
         for _ in 0..<5_000 {
-            let holder = ShareTable.Holder(
+            let holder = Holdings.Holder(
                 tenant: "t\(Int.random(in: 0..<30, using: &chance))",
-                caller: "c\(Int.random(in: 0..<3, using: &chance))"
+                name: "c\(Int.random(in: 0..<3, using: &chance))"
             )
             if table.acquire(for: holder) == nil { held.append(holder) }
             most = max(most, held.count)

@@ -31,7 +31,7 @@ package enum ShareParty: Sendable {
     }
 
     /// The key in the share table; non-tenant groups contain `*`, which no tenant name does.
-    var holder: ShareTable.Holder {
+    var holder: Holdings.Holder {
         switch self {
         case .caller(let principal, let tenant):
             // Not every route has checked that the tenant which a request names is the caller's.
@@ -39,12 +39,12 @@ package enum ShareParty: Sendable {
             // Callers with a cluster role form their own group, so no tenant can lock them out.
             return .init(
                 tenant: principal.clusterRole == nil ? own : "*",
-                caller: principal.token ?? "user \(principal.name)"
+                name: principal.token ?? "user \(principal.name)"
             )
-        case .pings(let job): return .init(tenant: job.tenant, caller: "pings \(job.name)")
-        case .anonymous(let address): return .init(tenant: "* anonymous", caller: address)
-        case .probe(let address): return .init(tenant: "* probes", caller: address)
-        case .relay(let run, let tenant): return .init(tenant: tenant ?? "*", caller: run)
+        case .pings(let job): return .init(tenant: job.tenant, name: "pings \(job.name)")
+        case .anonymous(let address): return .init(tenant: "* anonymous", name: address)
+        case .probe(let address): return .init(tenant: "* probes", name: address)
+        case .relay(let run, let tenant): return .init(tenant: tenant ?? "*", name: run)
         }
     }
 

@@ -1,16 +1,11 @@
 // Connection slots that tenants and their callers acquire and release.
 
-/// Divides a fixed number of slots so that no single holder can exhaust them.
-///
-/// A tenant may hold half of the slots that other tenants leave. A caller may hold half of what the
-/// tenant's other callers leave of that. Without competition, that is a half and a quarter.
-package struct ShareTable: Sendable {
-    /// The tenant and caller that hold a slot.
-    struct Holder: Hashable {
-        let tenant: String
-        let caller: String
-    }
+internal import Vocabulary
 
+/// Divides a fixed number of slots by `FairShare.connections`.
+///
+/// Without competition, a tenant may hold a half of them and a caller a quarter.
+package struct ShareTable: Sendable {
     /// Which share is used up, and how many slots it holds.
     enum Exhausted: Equatable {
         case tenant(Int)
@@ -18,39 +13,25 @@ package struct ShareTable: Sendable {
     }
 
     package let slots: Int
-    private var taken = 0
-    private var byTenant: [String: Int] = [:]
-    private var byCaller: [Holder: Int] = [:]
+    private var held = Holdings()
 
     init(slots: Int) { self.slots = slots }
 
     /// The most slots that one tenant can hold.
-    package var tenantLimit: Int { Self.half(of: slots) }
+    package var tenantLimit: Int { FairShare.connections.limits(of: slots).tenant }
     /// The most slots that one token or user can hold.
-    package var callerLimit: Int { Self.half(of: tenantLimit) }
-
-    private static func half(of count: Int) -> Int { (count + 1) / 2 }
+    package var callerLimit: Int { FairShare.connections.limits(of: slots).holder }
 
     /// Gives `holder` one more slot, or returns the reason for refusing.
-    mutating func acquire(for holder: Holder) -> Exhausted? {
-        let ofTenant = byTenant[holder.tenant] ?? 0
-        let ofCaller = byCaller[holder] ?? 0
-        let tenantShare = Self.half(of: slots - (taken - ofTenant))
-        guard ofTenant < tenantShare else { return .tenant(ofTenant) }
-        guard ofCaller < Self.half(of: tenantShare - (ofTenant - ofCaller)) else {
-            return .caller(ofCaller)
+    mutating func acquire(for holder: Holdings.Holder) -> Exhausted? {
+        let count = held[holder]
+        let room = FairShare.connections.room(holding: count, free: slots - held.total)
+        guard room.count > 0 else {
+            return room.isTenantFull ? .tenant(count.ofTenant) : .caller(count.own)
         }
-        count(1, for: holder)
+        held.add(1, for: holder)
         return nil
     }
 
-    mutating func release(for holder: Holder) { count(-1, for: holder) }
-
-    private mutating func count(_ more: Int, for holder: Holder) {
-        taken += more
-        let ofTenant = byTenant[holder.tenant, default: 0] + more
-        let ofCaller = byCaller[holder, default: 0] + more
-        byTenant[holder.tenant] = ofTenant > 0 ? ofTenant : nil
-        byCaller[holder] = ofCaller > 0 ? ofCaller : nil
-    }
+    mutating func release(for holder: Holdings.Holder) { held.add(-1, for: holder) }
 }

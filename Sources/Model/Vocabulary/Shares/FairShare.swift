@@ -1,0 +1,65 @@
+// How much of a limited resource one tenant, and one of its jobs or callers, may have.
+
+/// The rule that keeps one holder from using up what many share; it needs no setting.
+///
+/// A tenant may hold what the other tenants leave, except for a reserve. The same holds for each
+/// holder within its tenant's share. Shares therefore shrink as others take more, and no holder
+/// gets the last place unless it has none. Nothing is taken away from a holder beyond its share.
+///
+/// - SeeAlso: Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
+///   Switches", 1998.
+package struct FairShare: Equatable, Sendable {
+    /// How many more places a holder may take.
+    package struct Room: Equatable, Sendable {
+        package let count: Int
+        /// Whether no other holder of the same tenant may take one either.
+        package let isTenantFull: Bool
+    }
+
+    /// The rule for connections, which callers can multiply at no cost: half is the reserve.
+    package static let connections = Self(divisor: 2, amongTenants: true, amongHolders: true)
+
+    private let divisor: Int
+    private let amongTenants: Bool
+    private let amongHolders: Bool
+
+    /// The rule for the places of runs, of which a sixteenth is the reserve.
+    ///
+    /// An only tenant leaves no reserve, and an only job none of fewer than 16 places.
+    package static func runs(amongTenants: Bool, amongJobs: Bool) -> Self {
+        Self(divisor: 16, amongTenants: amongTenants, amongHolders: amongJobs)
+    }
+
+    /// The room for a holder that has `held`, while `free` places are not in use.
+    package func room(holding held: Holdings.Count, free: Int) -> Room {
+        let ofTenant =
+            amongTenants ? share(of: free + held.ofTenant, leavesOne: true) - held.ofTenant : free
+        let own = share(of: ofTenant + held.own, leavesOne: amongHolders) - held.own
+        return Room(count: max(0, own), isTenantFull: ofTenant <= 0)
+    }
+
+    /// The most that one tenant can hold of `places`, and the most that one holder can.
+    package func limits(of places: Int) -> (tenant: Int, holder: Int) {
+        let tenant = amongTenants ? share(of: places, leavesOne: true) : places
+        return (tenant, share(of: tenant, leavesOne: amongHolders))
+    }
+
+    private func share(of places: Int, leavesOne: Bool) -> Int {
+        places <= 1 ? places : places - max(leavesOne ? 1 : 0, places / divisor)
+    }
+
+    /// The most that each holder may keep of a resource that can be taken back, such as disk space.
+    ///
+    /// Those who use less keep all of it, and the others get equal parts of the rest.
+    ///
+    /// - SeeAlso: Max-min fairness, in Bertsekas and Gallager, "Data Networks", section 6.5.2.
+    package static func level(of capacity: Int64, among uses: [Int64]) -> Int64 {
+        var rest = capacity
+        for (index, use) in uses.sorted().enumerated() {
+            let part = rest / Int64(uses.count - index)
+            if use > part { return part }
+            rest -= use
+        }
+        return capacity
+    }
+}
