@@ -82,11 +82,11 @@ extension Checker {
         return well.map { "n\($0 + 1) was well" }
     }
 
-    /// Whether tasks take all of the node's slots a second after `time`.
+    /// Whether tasks take all of the node's slots but the reserve a second after `time`.
     private func isFull(_ node: Int, _ time: Int64) -> Bool {
         evidence.starts.count {
             $0.node == node && $0.at <= time + 1_000 && $0.endedAt ?? .max > time + 1_000
-        } >= world.setup.slots
+        } >= FairShare.runs(amongTenants: false, amongJobs: true).limits(of: world.setup.slots).holder
     }
 
     private func eligible(_ spec: JobSpec) -> [Int] {

@@ -163,7 +163,9 @@ package struct DiagnosisScenario {
             uid: waits.uid,
             waits.job,
             store: store,
-            nodes: NodeFacts(members),
+            nodes: modified(NodeFacts(members)) {
+                ($0.holders, $0.hasSeveralTenants) = (waits.nodes.holders, false)
+            },
             at: waits.now
         )
     }
@@ -234,8 +236,12 @@ package struct DiagnosisScenario {
         func all(_ job: String) -> [RunRecord] {
             world.store.model.runs.filter { $0.name.name == job }
         }
-        let hasSlot = world.nodes.contains { $0.dispatch.openCount < world.setup.slots }
         let name = start.name.name
+        // A node's last slot is for a job that has none of them.
+        let hasSlot = world.nodes.contains { node in
+            let hasRun = open.contains { $0.node == node.name && $0.name.name == name }
+            return node.dispatch.openCount < world.setup.slots - (hasRun ? 1 : 0)
+        }
         return switch wait.obstacle {
         case .refused(.notDue): start.notBefore > now
         case .refused(.overlap):

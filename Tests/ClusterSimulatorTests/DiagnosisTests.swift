@@ -14,7 +14,7 @@ import Testing
         }
         let expected: Set = [
             "awaits-run", "awaits-pool", "awaits-rate", "awaits-quota", "awaits-cooldown",
-            "awaits-chain", "awaits-able-node", "awaits-slot",
+            "awaits-chain", "awaits-able-node", "awaits-slot", "awaits-share",
         ]
         #expect(expected.subtracting(confirmed) == [])
     }

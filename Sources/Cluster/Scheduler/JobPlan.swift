@@ -95,6 +95,10 @@ struct PlanLibrary: Sendable {
     /// The number of plans that have timers.
     private(set) var timerCount = 0
 
+    /// The number of plans of each tenant that has jobs, and of each handler in workers.
+    private(set) var countByTenant: [String: Int] = [:]
+    private var countByHandler: [WorkerRequirement: Int] = [:]
+
     init(_ schedules: ScheduleLibrary) { self.schedules = schedules }
 
     var count: Int { plans.count - vacant.count }
@@ -152,12 +156,26 @@ struct PlanLibrary: Sendable {
         compile(outline, into: &plan)
         // Keep the outline, to compile an invalid plan again when the time zones change.
         if plan.compileError != nil { plan.kept = kept ?? JobPlan.HashedOutline(outline) }
-        if plan.hasTimers { timerCount += 1 }
+        add(1, toCountsOf: plan)
         let index = vacant.popLast() ?? plans.count
         if index == plans.count { plans.append(plan) } else { plans[index] = plan }
         if isShared, let kept { shared[kept] = index }
         calendars.record(index, uses: outline.job.spec.rules.calendar, in: outline.tenant)
         return index
+    }
+
+    private mutating func add(_ number: Int, toCountsOf plan: JobPlan) {
+        if plan.hasTimers { timerCount += number }
+        let ofTenant = countByTenant[plan.tenant, default: 0] + number
+        countByTenant[plan.tenant] = ofTenant > 0 ? ofTenant : nil
+        guard let need = plan.worker else { return }
+        let ofHandler = countByHandler[need, default: 0] + number
+        countByHandler[need] = ofHandler > 0 ? ofHandler : nil
+    }
+
+    /// Whether several jobs run in the handler of this plan.
+    func sharesHandler(_ index: JobPlan.Index) -> Bool {
+        plans[index].users > 1 || plans[index].worker.map { countByHandler[$0] != 1 } == true
     }
 
     mutating func retain(_ index: JobPlan.Index, by count: Int = 1) {
@@ -173,7 +191,7 @@ struct PlanLibrary: Sendable {
         plans[index].calendars = []
         plans[index].kept = nil
         vacant.append(index)
-        if plan.hasTimers { timerCount -= 1 }
+        add(-1, toCountsOf: plan)
         if let kept = plan.kept {
             if shared[kept] == index { shared[kept] = nil }
             calendars.record(index, uses: nil, in: "")

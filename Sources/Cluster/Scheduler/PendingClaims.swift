@@ -48,8 +48,10 @@ struct ClaimRequest: Sendable {
     var subjects: [Subject] = []
     /// The worker that each item needs, if any, in the items' order.
     var needs: [WorkerRequirement?] = []
-    /// The number of the node's slots that the request reserves; runs in workers take none.
-    var runs = 0
+    /// The job of each item with its tenant, in the items' order.
+    var holders: [Holdings.Holder] = []
+    /// The slots that the request reserves.
+    var slots = HeldSlots()
     let sentAt: Moment
     /// The number of the request's runs that need each kind of worker.
     var workers: [WorkerRequirement: Int] = [:]
@@ -64,23 +66,30 @@ struct ClaimRequest: Sendable {
 
     var isInLane: Bool { lane != nil }
 
-    mutating func add(_ item: ClaimItem, about subject: Subject, for worker: WorkerRequirement?) {
-        if let worker {
-            workers[worker, default: 0] += item.runCount
-        } else {
-            runs += item.runCount
-        }
+    /// The number of the node's slots that the request reserves; runs in workers take none.
+    var runs: Int { slots.ofNode.total }
+
+    mutating func add(
+        _ item: ClaimItem,
+        of tenant: String,
+        about subject: Subject,
+        for worker: WorkerRequirement?
+    ) {
+        let holder = Holdings.Holder(item.job, of: tenant)
+        if let worker { workers[worker, default: 0] += item.runCount }
+        slots.add(item.runCount, worker == nil ? .ofNode : .ofWorker, for: holder)
         items.append(item)
         subjects.append(subject)
         needs.append(worker)
+        holders.append(holder)
     }
 
     /// Removes and returns the items of `jobs`, with their reservations.
     mutating func remove(_ jobs: Set<UID>) -> [(Subject, ClaimItem)] {
-        let all = zip(zip(subjects, items), needs)
-        (subjects, items, needs, workers, runs) = ([], [], [], [:], 0)
-        for ((subject, item), need) in all where !jobs.contains(item.job) {
-            add(item, about: subject, for: need)
+        let all = zip(zip(subjects, items), zip(holders, needs))
+        (subjects, items, needs, holders, workers, slots) = ([], [], [], [], [:], HeldSlots())
+        for ((subject, item), (holder, need)) in all where !jobs.contains(item.job) {
+            add(item, of: holder.tenant, about: subject, for: need)
         }
         return all.map(\.0).filter { jobs.contains($1.job) }
     }

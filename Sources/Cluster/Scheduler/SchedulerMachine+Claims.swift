@@ -73,7 +73,7 @@ extension SchedulerMachine {
             outages: outages.all(at: now.wall)
         )
         rules.overQuotaSince = quotaWaits.since(item.tenant)
-        let capacity = capacity(in: batch, for: shared.worker)
+        let (capacity, share) = capacity(in: batch, for: shared.worker, of: slot, item.tenant)
         let plan = VerdictPlan(
             from: cursor,
             at: clock,
@@ -90,7 +90,7 @@ extension SchedulerMachine {
         batch.examined += plan.examined
         guard plan.to > cursor else {
             switch plan.end {
-            case .noSlot: waitForSlot(item, slot, for: shared.worker)
+            case .noSlot: waitForSlot(item, slot, for: shared.worker, within: share)
             case .paced: paced.insert(item)
             case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
@@ -128,18 +128,32 @@ extension SchedulerMachine {
         }
         let key = jobs[record: slot].key
         let used = isComplete ? nil : plan.catchUpRuns
-        request.add(claim, about: .job(slot, key, to: plan.to, caughtUp: used), for: shared.worker)
+        let subject = ClaimRequest.Subject.job(slot, key, to: plan.to, caughtUp: used)
+        request.add(claim, of: shared.tenant, about: subject, for: shared.worker)
     }
 
     func worker(of slot: JobSlot) -> WorkerRequirement? {
         jobs.plan(of: slot).flatMap { plans[$0].worker }
     }
 
-    /// How many more runs `batch` may have of a job that needs `worker`.
-    private func capacity(in batch: ClaimBatch, for worker: WorkerRequirement?) -> Int {
-        guard let worker else { return batch.capacity }
-        let reserved = pendingClaims.workers.merging(batch.request.workers, uniquingKeysWith: +)
-        return workerWaits.capacity(for: worker, besides: reserved)
+    /// How many more runs `batch` may have of a job that needs `worker`, and the share that is used
+    /// up if that is why it may have none.
+    private func capacity(
+        in batch: ClaimBatch,
+        for worker: WorkerRequirement?,
+        of slot: JobSlot,
+        _ tenant: String
+    ) -> (count: Int, share: ShareWaits.Share?) {
+        var free = batch.capacity
+        if let worker {
+            let reserved = pendingClaims.workers.merging(batch.request.workers, uniquingKeysWith: +)
+            free = workerWaits.capacity(for: worker, besides: reserved)
+        }
+        guard free > 0 else { return (0, nil) }
+        let holder = Holdings.Holder(jobs.uid(of: slot), of: tenant)
+        let room = room(of: slot, as: holder, free: batch.capacity, besides: batch.request.slots)
+        guard room.count == 0 else { return (min(free, room.count), nil) }
+        return (0, ShareWaits.Share(of: holder, room, inWorkers: worker != nil))
     }
 
     /// Makes a job wait until its next run is due by `clock`, which may be behind this node's own.
@@ -153,16 +167,22 @@ extension SchedulerMachine {
     private mutating func waitForSlot(
         _ item: ReadyItem,
         _ slot: JobSlot,
-        for worker: WorkerRequirement?
+        for worker: WorkerRequirement?,
+        within share: ShareWaits.Share?
     ) {
-        hold(item, for: worker)
+        hold(item, for: worker, within: share)
         if hasCompetitors(slot) {
             passedShards.pass(jobs[record: slot].shard, through: item.scheduledTime)
         }
     }
 
-    /// Queues `item` until a `worker` has a free slot, or this node has if it needs no worker.
-    private mutating func hold(_ item: ReadyItem, for worker: WorkerRequirement?) {
+    /// Queues `item` until `share` has room, or else until a `worker` or this node has a free slot.
+    mutating func hold(
+        _ item: ReadyItem,
+        for worker: WorkerRequirement?,
+        within share: ShareWaits.Share? = nil
+    ) {
+        if let share { return shareWaits.hold(item, for: share) }
         if let worker { workerWaits.hold(item, for: worker) } else { slotWaits.insert(item) }
     }
 
@@ -190,14 +210,15 @@ extension SchedulerMachine {
         var worker = worker(of: slot)
         // Another node's shard is claimed only to abandon it, so it needs no worker.
         if case .shard(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
-        guard capacity(in: batch, for: worker) > 0 else { return hold(item, for: worker) }
+        let (capacity, share) = capacity(in: batch, for: worker, of: slot, item.tenant)
+        guard capacity > 0 else { return hold(item, for: worker, within: share) }
         triggers.enter(id, .claiming)
         let claim = ClaimItem(
             job: entry.trigger.key.job,
             revision: jobs.revision(of: slot),
             subject: .trigger(id, run: RunID.make(at: now.wall, using: &random))
         )
-        batch.request.add(claim, about: .trigger(id), for: worker)
+        batch.request.add(claim, of: item.tenant, about: .trigger(id), for: worker)
     }
 
     /// Retries the items that waited for a slot, once slots are free.
@@ -309,7 +330,9 @@ extension SchedulerMachine {
         guard until > now.monotonic else { return }
         outages.end(.untrusted, at: now.wall)
         guard !wasTrusted else { return }
-        let waiting = slotWaits.removeAll() + paced.removeAll() + lanes.removeAllWaiting()
+        let waiting =
+            slotWaits.removeAll() + shareWaits.removeAll() + paced.removeAll()
+            + lanes.removeAllWaiting()
         for item in ready.removeAll() + waiting {
             switch item.subject {
             case .trigger: ready.insert(item)
@@ -346,6 +369,8 @@ extension SchedulerMachine {
                 } else {
                     pendingClaims.free -= grants.count
                 }
+                let kind: HeldSlots.Kind = request.needs[index] == nil ? .ofNode : .ofWorker
+                justWon.add(grants.count, kind, for: request.holders[index])
                 for grant in grants {
                     recordStart(grant)
                     actions.append(.start(grant))

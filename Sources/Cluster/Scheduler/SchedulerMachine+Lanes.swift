@@ -52,7 +52,8 @@ extension SchedulerMachine {
         var request = pendingClaims.finish(target) ?? ClaimRequest(id: target, sentAt: sentAt)
         request.lane = tenant
         for (subject, item) in moved {
-            request.add(item, about: subject, for: jobs.slot(of: item.job).flatMap(worker))
+            let need = jobs.slot(of: item.job).flatMap(worker)
+            request.add(item, of: tenant, about: subject, for: need)
         }
         if !request.items.isEmpty { pendingClaims.requests.append(request) }
         return moved.isEmpty ? nil : target

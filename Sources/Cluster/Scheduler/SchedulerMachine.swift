@@ -63,6 +63,13 @@ package struct SchedulerMachine: Sendable {
     var ready = FairQueue()
     /// Items that wait for a free slot.
     var slotWaits = FairQueue()
+    var shareWaits = ShareWaits()
+    /// The slots that open runs take; the caller keeps this up to date.
+    package var heldSlots = HeldSlots()
+    /// The slots that the caller's claims of timers may need.
+    package var reservedByTimers = HeldSlots()
+    /// The slots of the runs won during this call, which the caller has yet to count.
+    var justWon = HeldSlots()
     /// Missed runs that wait for the catch-up rate limit.
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
@@ -154,6 +161,7 @@ package struct SchedulerMachine: Sendable {
         }
         findDue(at: now)
         audit(at: now)
+        retryShareWaits()
         retrySlotWaits(at: now)
         retryLaneWaits(at: now)
         retryWorkerWaits(at: now)
@@ -164,6 +172,7 @@ package struct SchedulerMachine: Sendable {
         let reads = nextReads(at: now)
         if !jobsToRefresh.isEmpty { actions.append(.refresh(jobsToRefresh)) }
         jobsToRefresh = []
+        justWon = HeldSlots()
         actions += claim + reads + settleActions(at: now) + announcements()
         if let wake = nextWake(at: now) { actions.append(.wake(at: wake)) }
         return actions
@@ -182,8 +191,8 @@ package struct SchedulerMachine: Sendable {
             jobs: jobs.count,
             schedules: plans.schedules.count,
             due: ready.count + slotWaits.count + paced.count + quotaWaits.count
-                + lanes.waitingCount,
-            waitingForSlots: slotWaits.count,
+                + lanes.waitingCount + shareWaits.count,
+            waitingForSlots: slotWaits.count + shareWaits.count,
             catchingUp: paced.count,
             stagger: stagger,
             claims: pendingClaims.requests.count,

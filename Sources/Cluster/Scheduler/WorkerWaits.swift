@@ -14,7 +14,7 @@ struct WorkerWaits: Sendable {
     private var waiting: [WorkerRequirement: BinaryHeap<ReadyItem>] = [:]
 
     /// How many more runs in workers the node accepts, whatever their app.
-    var nodeCapacity = Int.max
+    var nodeCapacity = Int(Int32.max)
     /// The runs that timer claims in flight may win.
     var reservedForTimers: [WorkerRequirement: Int] = [:]
 
@@ -48,7 +48,15 @@ struct WorkerWaits: Sendable {
     }
 
     func slots(serving need: WorkerRequirement) -> [WorkerSlots] {
-        slots[need.app]?.filter { $0.serves(need) } ?? []
+        slots[need.app]?.filter { $0.isPolling && $0.serves(need) } ?? []
+    }
+
+    /// The busy and free slots of the workers that meet `need`; `nil` if one has not told its own.
+    func allSlots(serving need: WorkerRequirement) -> (count: Int, haveOtherHandlers: Bool)? {
+        let able = slots[need.app]?.filter { $0.serves(need) } ?? []
+        let counts = able.compactMap(\.capacity)
+        guard !able.isEmpty, counts.count == able.count else { return nil }
+        return (counts.reduce(0, +), able.contains { $0.handlers.count > 1 })
     }
 
     /// Removes and returns the items that now have a free slot, oldest first.

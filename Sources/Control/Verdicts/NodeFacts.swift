@@ -22,6 +22,8 @@ package struct NodeFacts: Sendable {
     package var holders: [NodeName: [Holder]] = [:]
     /// Whether the reader may learn the names of other jobs; an app's token may not.
     package var namesJobs = true
+    /// Whether several tenants have jobs, and so leave slots to each other.
+    package var hasSeveralTenants = true
     private let byName: [NodeName: Member]
 
     package init(_ members: [Member]) {
@@ -29,18 +31,34 @@ package struct NodeFacts: Sendable {
         byName = Dictionary(members.map { ($0.name, $0) }) { $1 }
     }
 
-    /// Whether `node` could take another run; a node that reports no load is assumed to.
-    func hasSlot(on node: NodeName, forTimer isTimer: Bool) -> Bool {
+    /// Whether `node` could take another run of `job`; a node that reports no load is assumed to.
+    ///
+    /// Until the node's ``holders`` are known, all of its runs count as those of `job`.
+    func hasSlot(on node: NodeName, for job: ObjectKey, isTimer: Bool) -> Bool {
         guard let load = byName[node]?.load, load.slots > 0 else { return true }
-        let timers = holders[node]?.count(where: \.isTimer) ?? Int(load.running)
-        return load.running < load.slots
-            && (!isTimer || min(timers, Int(load.running)) < TimerUsage.share(of: Int(load.slots)))
+        let (running, slots) = (Int(load.running), Int(load.slots))
+        // Slow calls are among the holders, although they have given their slots back.
+        func count(where isCounted: (Holder) -> Bool) -> Int {
+            min(running, holders[node]?.count(where: isCounted) ?? running)
+        }
+        func hasRoom(of free: Int, among isCounted: (Holder) -> Bool) -> Bool {
+            let held = Holdings.Count(
+                own: count { isCounted($0) && $0.job == job },
+                ofTenant: count { isCounted($0) && $0.job.tenant == job.tenant }
+            )
+            let rule = FairShare.runs(amongTenants: hasSeveralTenants, amongJobs: true)
+            return rule.room(holding: held, free: free).count > 0
+        }
+        let forTimers = TimerUsage.share(of: slots) - count(where: \.isTimer)
+        return hasRoom(of: slots - running) { _ in true }
+            && (!isTimer || hasRoom(of: forTimers, among: \.isTimer))
     }
 
     /// Who holds the slots of `node`, as far as `tenant` may know.
     func slots(of node: NodeName, for tenant: String, isTimer: Bool) -> SlotUse {
         let load = byName[node]?.load ?? MemberLoad()
         let isShare = isTimer && load.running < load.slots
+        let forTimers = TimerUsage.share(of: Int(load.slots))
         let runs = (holders[node] ?? []).filter { $0.isTimer || !isShare }
         let own = Dictionary(grouping: runs.filter { $0.job.tenant == tenant }, by: \.job.name)
         let largest = own.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
@@ -51,7 +69,9 @@ package struct NodeFacts: Sendable {
         return SlotUse(
             node: node,
             slots: Int(load.slots),
-            timerShare: isShare ? TimerUsage.share(of: Int(load.slots)) : nil,
+            timerShare: isShare ? forTimers : nil,
+            hasReserve: load.running < load.slots
+                && !(isTimer && min(runs.count, Int(load.running)) >= forTimers),
             holders: named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
                 + others.map { Reasons.waits.slotsOfOthers($1, $0) }
         )
@@ -72,11 +92,16 @@ package struct NodeFacts: Sendable {
 package struct SlotUse: Equatable, Sendable {
     package let node: NodeName
     let slots: Int
-    /// The slots that timers may use, if only that limit is reached.
+    /// The slots that timers may use, if the node has others that are free.
     let timerShare: Int?
+    /// Whether some are free, but kept for other jobs or tenants.
+    let hasReserve: Bool
     let holders: [Reason]
 
-    var reason: Reason { Reasons.waits.awaitsSlot(node, slots, timerShare, holders) }
+    var reason: Reason {
+        let sentence = hasReserve ? Reasons.waits.awaitsShare : Reasons.waits.awaitsSlot
+        return sentence(node, slots, timerShare, holders)
+    }
 }
 
 extension Member {

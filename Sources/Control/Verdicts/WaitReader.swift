@@ -62,9 +62,23 @@ package struct WaitReader {
                 )
             }
         }
-        nodes.holders = try await holders(on: Set(all.flatMap(\.fullNodes)))
+        if case let full = Set(all.flatMap(\.fullNodes)), !full.isEmpty {
+            nodes.holders = try await holders(on: full)
+            nodes.hasSeveralTenants = try await hasSeveralTenants()
+        }
         return Dictionary(all.map { waits in (waits.uid, modified(waits) { $0.nodes = nodes }) }) {
             $1
+        }
+    }
+
+    private func hasSeveralTenants() async throws(Problem) -> Bool {
+        func firstJob(after key: ObjectKey?) async throws -> ObjectKey? {
+            try await replica.records(kind: .job, tenant: nil, after: key, limit: 1).first?.key
+        }
+        return try await convertingErrors {
+            guard let first = try await firstJob(after: nil) else { return false }
+            let end = ObjectKey(tenant: first.tenant, kind: .job, name: "\u{10FFFF}")
+            return try await firstJob(after: end) != nil
         }
     }
 
@@ -72,7 +86,6 @@ package struct WaitReader {
     private func holders(
         on nodes: Set<NodeName>
     ) async throws(Problem) -> [NodeName: [NodeFacts.Holder]] {
-        guard !nodes.isEmpty else { return [:] }
         let runs = try await convertingErrors {
             var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
             for node in nodes { runs += try await store.openRuns { $0.node = node } }
@@ -89,12 +102,13 @@ package struct WaitReader {
 }
 
 extension JobWaits {
-    /// The nodes whose slots a diagnosis of this job may have to describe.
+    /// The nodes of which a diagnosis of this job has to know who holds their slots.
     fileprivate var fullNodes: [NodeName] {
         let other: Diagnosis.Work =
             job.spec.timers == nil ? .scheduledTime(now) : .timers(since: now)
-        return ([other] + store.starts.map { .start($0.trigger) }).compactMap {
-            if case .busySlots(let use) = diagnosis(of: $0).obstacle { use.node } else { nil }
+        let lacksSlot = ([other] + store.starts.map { .start($0.trigger) }).contains {
+            if case .busySlots = diagnosis(of: $0).obstacle { true } else { false }
         }
+        return lacksSlot ? placement.eligible : []
     }
 }

@@ -70,6 +70,13 @@ package final class WaitReasons: Catalogue {
         for timers]][[; held by {holders}]])
         """
     )
+    package let awaitsShare = Sentence<NodeName, Int, Int?, [Reason]>(
+        "awaits-share",
+        """
+        for a slot, since the free ones are kept for other jobs ({node} has {slots}[[, {share} of \
+        them for timers]][[; held by {holders}]])
+        """
+    )
     package let slotsOfJob = Sentence<String, Int>("slots-of-job", "{job}: {count}")
     package let slotsOfOthers = Sentence<Bool, Int>(
         "slots-of-others",
@@ -77,7 +84,7 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsFreeWorker = Sentence<String, String>(
         "awaits-free-worker",
-        "for a worker of {app} that has the handler {handler} and a free slot"
+        "for a worker of {app} that has the handler {handler} and a free slot in the job's share"
     )
     package let awaitsPoolTurn = Sentence<String, Int>(
         "awaits-pool-turn",

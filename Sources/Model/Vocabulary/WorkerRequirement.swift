@@ -46,6 +46,10 @@ package struct WorkerSlots: Equatable, Sendable {
     package let build: Int
     package let handlers: Set<String>
     package let free: Int
+    /// The number of runs that the worker can have at once, if it has said so.
+    package var capacity: Int?
+    /// Whether the worker is waiting for runs now; otherwise none of its slots is free.
+    package var isPolling = true
 
     package init(app: AppName, build: Int, handlers: Set<String>, free: Int) {
         (self.app, self.build, self.handlers, self.free) = (app, build, handlers, free)

@@ -57,6 +57,10 @@ struct TimerDispatch: Sendable {
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
+    /// Each job's calls that ended without a slot, until the store has recorded them.
+    ///
+    /// A job claims that many fewer timers, so one whose ends the store refuses stops no other.
+    var unrecordedSlowCalls: [UID: Set<RunID>] = [:]
     /// The most recent claims that got no response; any runs that they won were not started.
     var unconfirmedClaims: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
     /// The store's clock in the first claim response that this process received.
@@ -95,7 +99,8 @@ extension DispatchMachine {
             }
             return []
         case .recorded(let job, let runs):
-            slowCalls.markRecorded(runs, of: job)
+            timers.unrecordedSlowCalls[job]?.subtract(runs)
+            if timers.unrecordedSlowCalls[job] == [] { timers.unrecordedSlowCalls[job] = nil }
             timers.queues.release(job, runs: runs.count)
             return []
         case .claimed(let job, let outcome, let definition):
@@ -164,11 +169,11 @@ extension DispatchMachine {
         wake: inout Instant?,
         at now: Moment
     ) -> [Action] {
-        var nodeCapacity = app == nil ? freeTimerSlots : 0
+        var (free, forTimers) = (scheduler.spareSlots, app == nil ? freeTimerSlots : 0)
         var actions: [Action] = []
         // A job leaves its group when it is claimed, so only those that are passed over stay.
         var passed = 0
-        while app != nil || nodeCapacity > 0,
+        while app != nil || min(free, forTimers) > 0,
             let job = timers.queues.dueJobs.job(at: passed, in: app)
         {
             let need = scheduler.workerRequirement(of: job)
@@ -177,9 +182,10 @@ extension DispatchMachine {
                 timers.queues.forget(job)
                 continue
             }
+            let unrecorded = timers.unrecordedSlowCalls[job]?.count ?? 0
+            let spare = need.map(scheduler.spareSlots(for:)) ?? min(free, forTimers) - unrecorded
             let capacity =
-                need.map(scheduler.spareSlots(for:))
-                ?? nodeCapacity - slowCalls.unrecordedCount(of: job)
+                spare > 0 ? min(spare, scheduler.timerRoom(of: job, free: free, forTimers: forTimers)) : 0
             let deadline = capacity > 0 ? batchDeadline(of: job, free: capacity, at: now) : nil
             guard capacity > 0, deadline == nil else {
                 if let deadline { wake = min(deadline, wake ?? deadline) }
@@ -190,25 +196,23 @@ extension DispatchMachine {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = max(1, capacity / (timers.queues.dueJobs.count(in: app) - passed))
+            let rivals = timers.queues.dueJobs.count(in: app) - passed
+            let limit = min(capacity, max(1, spare / rivals))
             let (revision, nonce) = (assignment.revision, ClaimNonce(timers.random.next()))
             var claim = TimerClaim(by: session, revision: revision, nonce: nonce, limit: limit)
             claim.lanes = assignment.lanes
             claim.builds = need.map(scheduler.builds)
             claim = timers.queues.send(claim, of: job, for: need, at: now)
-            if need == nil { nodeCapacity -= claim.limit } else { limitWorkerRuns() }
+            if need == nil { (free, forTimers) = (free - claim.limit, forTimers - claim.limit) }
+            updateReservations()
             actions.append(.timers(.claim(job, claim)))
         }
         return actions
     }
 
-    /// How many more of this node's own slots timers may take.
+    /// How much is left of the part of this node's slots that timers may take.
     private var freeTimerSlots: Int {
-        let running = timers.runs.keys.count {
-            !workerRuns.contains($0) && !slowCalls.open.contains($0)
-        }
-        let share = TimerUsage.share(of: slots) - running - timers.queues.reserved
-        return min(share, scheduler.spareSlots)
+        TimerUsage.share(of: slots) - scheduler.heldSlots.ofTimers.total - timers.queues.reserved
     }
 
     /// Until when a job with a backlog waits to claim as many timers as it still runs, if it does.
@@ -304,13 +308,8 @@ extension DispatchMachine {
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
-            exemptFromSlots(grant.run, ifItIs: definition.spec.task)
-            openRuns[grant.run] = OpenRun(
-                grant,
-                of: definition.spec,
-                by: claim.session,
-                lane: .plain
-            )
+            let (spec, tenant) = (definition.spec, definition.name.tenant)
+            open(grant.run, as: OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain))
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
         var localTimes: [Instant: LocalTime] = [:]

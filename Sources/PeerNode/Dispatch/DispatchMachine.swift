@@ -113,12 +113,9 @@ package struct DispatchMachine: Sendable {
     /// The job definitions for the claim whose response is being processed.
     private var granted: [UID: JobDefinition] = [:]
     var timers: TimerDispatch
-    var slowCalls: SlowCalls
     var openRuns: [RunID: OpenRun] = [:]
-    /// The open runs that are only waiting for approval, and take no slot.
-    var approvals: Set<RunID> = []
-    /// The open runs that take a worker's slot instead of one of this node's.
-    var workerRuns: Set<RunID> = []
+    var slowCalls: WaitingPlaces
+    var approvals = WaitingPlaces(limit: freeApprovals)
     /// The runs requested by claims that failed, which the store may have opened although this node
     /// never started them.
     ///
@@ -143,7 +140,7 @@ package struct DispatchMachine: Sendable {
         slowCallLimit: Int = 0,
         seed: UInt64 = 0
     ) {
-        slowCalls = SlowCalls(limit: slowCallLimit)
+        slowCalls = WaitingPlaces(limit: slowCallLimit)
         timers = TimerDispatch(random: SeededGenerator(seed: seed))
         self.me = me
         self.scheduler = scheduler
@@ -177,7 +174,7 @@ package struct DispatchMachine: Sendable {
             isStopping = true
             isDraining = true
         case .adopted(let orders): for order in orders { adopt(order) }
-        case .slowCalls(let runs): for run in runs where isOpen(run) { slowCalls.add(run) }
+        case .slowCalls(let runs): recordSlow(runs)
         case .ended(let reports):
             let unwritable = Reasons.endings.journalUnwritable.code
             if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
@@ -276,12 +273,14 @@ package struct DispatchMachine: Sendable {
     /// Passes `event` to the scheduler and turns its decisions into actions, recording each granted
     /// run as open.
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
-        limitWorkerRuns()
+        updateReservations()
         let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
-        let approvalsBefore = approvals.count
-        for case .start(let grant) in decisions { open(grant) }
-        let hasNewApproval = approvals.count > approvalsBefore
+        var hasNewApproval = false
+        for case .start(let grant) in decisions {
+            open(grant)
+            if approvals.has(grant.run) { hasNewApproval = true }
+        }
         var actions: [Action] = []
         var refused: [(grant: Grant, why: NotStartedReason)] = []
         var inputFailures: [RunReport] = []
@@ -451,9 +450,9 @@ package struct DispatchMachine: Sendable {
         successors.adopt(order)
         // An order does not say whether other jobs run after this one, so assume that some do.
         let lane = CommitLane.flows(tenant: order.name.tenant)
-        openRuns[grant.run] = OpenRun(grant, of: order.spec, by: order.session, lane: lane)
+        let tenant = order.name.tenant
+        open(grant.run, as: OpenRun(grant, of: order.spec, in: tenant, by: order.session, lane: lane))
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
-        exemptFromSlots(grant.run, ifItIs: order.spec.task)
     }
 
     /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
@@ -484,9 +483,8 @@ package struct DispatchMachine: Sendable {
         guard let session else { return }
         unconfirmedRuns.remove(grant.run)
         let job = granted[grant.key.job]
-        if let job { exemptFromSlots(grant.run, ifItIs: job.spec.task) }
-        let lane = job?.lane ?? .plain
-        openRuns[grant.run] = OpenRun(grant, of: job?.spec, by: session, lane: lane)
+        let (tenant, lane) = (job?.name.tenant ?? "", job?.lane ?? .plain)
+        open(grant.run, as: OpenRun(grant, of: job?.spec, in: tenant, by: session, lane: lane))
     }
 
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
@@ -517,10 +515,7 @@ package struct DispatchMachine: Sendable {
     }
 
     private mutating func close(_ report: RunReport, at now: Moment) -> EndedRun? {
-        guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
-        approvals.remove(report.run)
-        workerRuns.remove(report.run)
-        slowCalls.end(report.run, ofTimersOf: timers.runs.removeValue(forKey: report.run))
+        guard let run = removeOpenRun(report.run) else { return nil }
         successors.remove(report.run)
         return run.ended(with: report, isInOutage: !isTrusted(at: now.monotonic))
     }

@@ -2,10 +2,14 @@
 
 internal import LockLease
 internal import Runner
+internal import Scheduler
 internal import Vocabulary
 
 /// A run that this node has won, with the settings that its completion needs.
 struct OpenRun {
+    let holder: Holdings.Holder
+    let slot: HeldSlots.Kind
+    let isApproval: Bool
     private let session: SessionID
     private let retries: RetryPolicy
     private let lane: CommitLane
@@ -13,7 +17,17 @@ struct OpenRun {
     private let isSkippedInOutage: Bool
 
     /// `spec` is `nil` if the job is not in this node's list.
-    init(_ grant: Grant, of spec: JobSpec?, by session: SessionID, lane: CommitLane) {
+    init(
+        _ grant: Grant,
+        of spec: JobSpec?,
+        in tenant: String,
+        by session: SessionID,
+        lane: CommitLane
+    ) {
+        let kind = spec?.task.kind
+        holder = Holdings.Holder(grant.key.job, of: tenant)
+        slot = kind == .worker ? .ofWorker : grant.cause.timer == nil ? .ofNode : .ofTimers
+        isApproval = kind == .approval
         self.session = session
         self.lane = lane
         retries = spec?.retries ?? RetryPolicy()

@@ -70,7 +70,7 @@ struct TimerQueues: Sendable {
     private var queues: [UID: Queue] = [:]
     private(set) var dueJobs = DueTimerJobs()
     /// The slots that each claim in flight reserves.
-    private var claims: [UID: (limit: Int, worker: WorkerRequirement?)] = [:]
+    private(set) var claims: [UID: (limit: Int, worker: WorkerRequirement?)] = [:]
     /// The jobs that are waiting for room in a pool or a quota.
     private var blocked: Set<UID> = []
     /// The scope of each job with runs whose ends are not yet recorded, and their number.

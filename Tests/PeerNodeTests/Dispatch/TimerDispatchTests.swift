@@ -57,13 +57,13 @@ import Vocabulary
     @Test func `refills half of a backlog's slots at once, and a single one soon`() throws {
         var node = try TimerNode(slots: 64)
         try node.set(200, in: .zero)
-        for order in node.started.prefix(25) { try node.end(order) }
-        #expect(node.claims == 2 && node.started.count == 48 + 24)
-        #expect(node.timers(.done).count == 25)
+        for order in node.started.prefix(24) { try node.end(order) }
+        #expect(node.claims == 2 && node.started.count == 45 + 23)
+        #expect(node.timers(.done).count == 24)
         try node.wait(CompletionBatch.maxDelay)
-        #expect(node.started.count == 48 + 25)
+        #expect(node.started.count == 45 + 24)
         try node.end(try #require(node.started.last))
-        #expect(node.started.count == 48 + 26)
+        #expect(node.started.count == 45 + 25)
     }
 
     @Test(arguments: [(1, 1), (2, 1), (3, 2), (7, 5)])
@@ -81,7 +81,7 @@ import Vocabulary
         return node
     }
 
-    @Test(arguments: [(true, 20, 26), (true, 0, 6), (false, 20, 6)])
+    @Test(arguments: [(true, 20, 19 + 6), (true, 0, 6), (false, 20, 6)])
     func `frees the slots of some slow calls`(areSlow: Bool, limit: Int, open: Int) throws {
         var node = try burst(slowCallLimit: limit)
         for _ in 0..<6 {

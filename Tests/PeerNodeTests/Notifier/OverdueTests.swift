@@ -173,7 +173,7 @@ import Vocabulary
             var store = ClaimDryRun.Job(cursor: fixture.now, isRunning: row.isRunning)
             store.starts = [.init(start, refusal: nil)]
             var node = fixture.members[0]
-            node.load = MemberLoad(running: 1, slots: row.hasFreeSlot ? 2 : 1)
+            node.load = MemberLoad(running: 1, slots: row.hasFreeSlot ? 8 : 1)
             let waits = JobWaits(
                 of: run.name,
                 uid: run.key.job,

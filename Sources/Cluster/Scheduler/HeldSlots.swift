@@ -1,0 +1,27 @@
+// The slots that each job holds, of a node and of its workers.
+
+package import Vocabulary
+
+/// Counts runs by the kind of slot that they take.
+package struct HeldSlots: Sendable {
+    /// What a run takes.
+    package enum Kind: Sendable {
+        case ofNode
+        /// A slot of the node, which also counts toward the part that timers may use.
+        case ofTimers
+        case ofWorker
+    }
+
+    package private(set) var ofNode = Holdings()
+    package private(set) var ofTimers = Holdings()
+    package private(set) var ofWorkers = Holdings()
+
+    package init() {}
+
+    /// Records that `holder` takes `count` slots, or gives them back if it is negative.
+    package mutating func add(_ count: Int, _ kind: Kind, for holder: Holdings.Holder) {
+        guard kind != .ofWorker else { return ofWorkers.add(count, for: holder) }
+        ofNode.add(count, for: holder)
+        if kind == .ofTimers { ofTimers.add(count, for: holder) }
+    }
+}
