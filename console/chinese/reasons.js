@@ -142,6 +142,7 @@ export default {
   'check-open-address': '开放 {address}（UDP 和 TCP）',
   'check-open-port': '开放该端口；在 {member} 上执行 rota doctor --local',
   'check-there': '在 {member} 上执行 rota doctor --local',
+  'check-log-unread': '没有程序读取该成员的标准错误输出；目前已丢弃 {dropped} 行日志',
   'check-cannot-open-files': '该成员无法打开文件或连接：{error}',
   'check-refused': '{member} 被拒绝：{error}',
   'check-share-authority': '为所有成员设置相同的 tls-authority',

@@ -1,12 +1,11 @@
 // A daemon's log for its operator: one line per event, on standard error.
 
-internal import Glibc
-internal import Synchronization
 internal import Vocabulary
 
 /// Writes the daemon's own log in logfmt; the output of runs never goes here.
 ///
-/// Event names are stable words such as `run.started`; fields are `key=value`.
+/// Event names are stable words such as `run.started`; fields are `key=value`. Logging never
+/// waits: see ``LogQueue``.
 package struct DaemonLog: Sendable {
     package enum Level: Int, Sendable, CaseIterable {
         case debug, info, warning, error
@@ -60,9 +59,8 @@ package struct DaemonLog: Sendable {
             node=\(name)
             """
         for (key, value) in fields { line += " \(key)=\(Self.quoted(value))" }
-        let bytes = Array((line + "\n").utf8)
-        // One write per line: lines of several threads do not interleave.
-        _ = unsafe Glibc.write(STDERR_FILENO, bytes, bytes.count)
+        let dropped = LogQueue.standardError.add(Array((line + "\n").utf8))
+        if dropped > 0 { error("log.dropped", ["lines": "\(dropped)"]) }
     }
 
     private static func needsQuotes(_ byte: UInt8) -> Bool {

@@ -85,6 +85,7 @@ package enum Terminal {
     /// Those handlers free memory that other threads may still use. OpenSSL's crashes the process
     /// if a thread that has used TLS ends at the same moment.
     package static func exit(_ code: Int32) -> Never {
+        LogQueue.standardError.flush()
         fflush(nil)
         _exit(code)
     }

@@ -6,7 +6,15 @@ internal import Vocabulary
 
 extension ActivityMonitor {
     /// The findings for activities that keep failing or hang.
-    var checkResults: [CheckResult] { CheckResult.all(of: failures) }
+    var checkResults: [CheckResult] {
+        let queue = LogQueue.standardError
+        let unread = CheckResult.fail(
+            .background,
+            Reasons.checks.logUnread(queue.dropped),
+            fix: "ls -l /proc/\(Machine.processID)/fd/2"
+        )
+        return CheckResult.all(of: failures) + (queue.delay >= .seconds(10) ? [unread] : [])
+    }
 }
 
 extension CheckResult {
@@ -46,6 +54,7 @@ extension MetricsPage {
                 counts["store"]? += count
             }
         }
+        if case let lines = LogQueue.standardError.dropped, lines > 0 { counts["log"] = lines }
         for (name, count) in counts.sorted(by: <) { add(.failures, count: count, name) }
     }
 }

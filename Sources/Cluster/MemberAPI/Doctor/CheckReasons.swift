@@ -310,6 +310,10 @@ package final class CheckReasons: Catalogue {
         "check-open-port",
         "open that port in the firewall; on {member}: rota doctor --local"
     )
+    package let logUnread = Sentence<Int>(
+        "check-log-unread",
+        "nothing reads the member's standard error; log lines dropped so far: {dropped}"
+    )
     package let cannotOpenFiles = Sentence<String>(
         "check-cannot-open-files",
         "the member cannot open files or connections: {error}"

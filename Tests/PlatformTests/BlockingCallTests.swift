@@ -1,0 +1,49 @@
+// Calls and log lines whose duration somebody else decides.
+
+import Glibc
+import Platform
+import TestSupport
+import Testing
+
+@Suite final class `What may block for good` {
+    private let (reading, writing): (Int32, Int32)
+
+    init() throws {
+        var ends: [Int32] = [-1, -1]
+        try #require(unsafe pipe(&ends) == 0)
+        (reading, writing) = (ends[0], ends[1])
+    }
+
+    deinit {
+        close(writing)
+        close(reading)
+    }
+
+    @Test func `is given up in time, and delays no other call`() async throws {
+        await #expect(throws: BlockingCalls.Timeout.self) { [reading] in
+            try await BlockingCalls.read("a pipe", within: .milliseconds(10)) {
+                var byte: UInt8 = 0
+                return unsafe read(reading, &byte, 1)
+            }
+        }
+        #expect(try await BlockingCalls.read("a number", within: .deadline) { 7 } == 7)
+    }
+
+    @Test func `costs a log its lines, which are counted and reported once`() async throws {
+        let queue = LogQueue(descriptor: writing)
+        let line = Array(repeating: UInt8(ascii: "x"), count: 1_024)
+        #expect((0..<2_000).map { _ in queue.add(line) }.allSatisfy { $0 == 0 })
+        let dropped = queue.dropped
+        #expect((800..<1_000).contains(dropped))
+        try await readLines(2_000 - dropped)
+        #expect([queue.add(line), queue.add(line)] == [dropped, 0])
+        try await readLines(2)
+    }
+
+    private func readLines(_ count: Int) async throws {
+        try await BlockingCalls.read("the log", within: .deadline) { [reading] in
+            var buffer = [UInt8](repeating: 0, count: 1_024)
+            for _ in 0..<count { _ = unsafe read(reading, &buffer, 1_024) }
+        }
+    }
+}
