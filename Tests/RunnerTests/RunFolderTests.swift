@@ -33,7 +33,7 @@ import Vocabulary
     /// Those of another life of `world`'s runner.
     private func folders(of world: RunFixture) -> RunFolders {
         let log = DaemonLog(name: "test", minimumLevel: .error)
-        return RunFolders(in: place, dataFolder: world.folder, on: world.loop, log: log)
+        return RunFolders(in: place, dataFolder: world.folder, log: log)
     }
 
     private func order(

@@ -190,6 +190,8 @@ export default {
   'no-rows': '任务无事可做（没有数据行）',
   'nothing-to-do': '任务无事可做（{exit}）',
   'never-started': '从未启动',
+  'start-awaits-path': '其启动被 {paths/ 或 } 阻塞',
+  'start-awaits-user': '其启动被用户查询阻塞',
   'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
   'reported-late': '其节点后来报告：{state}',
   'unknown-to-node': '其节点上没有此运行，也无法确定它是否运行过',

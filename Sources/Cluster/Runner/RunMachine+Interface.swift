@@ -126,7 +126,10 @@ extension RunMachine {
     package enum Event: Equatable, Sendable {
         /// The run may start.
         case granted
+        /// The task is under way, although it may still be waiting for a file or its program.
         case started
+        /// The task was ended while it was being prepared, and will never begin.
+        case startCancelled
         /// The runner restarted while an application was executing the run, which is now cancelled.
         ///
         /// This event replaces `granted` and `started`.

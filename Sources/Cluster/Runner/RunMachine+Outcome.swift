@@ -13,6 +13,7 @@ extension RunMachine {
             Reasons.endings.podLogUnread(status?.description ?? "an error", $0)
         }
         let notes: [Reason?] = [
+            startObstacle,
             unread == reason ? nil : unread,
             ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
             state == .lost && !isKilledOrTimedOut ? rules.lossAdvice : nil,

@@ -63,6 +63,8 @@ package struct RunMachine: Equatable, Sendable {
     var podLogError: String?
     /// The Kubernetes Node on which the Pod was last seen.
     var podMachineName: String?
+    /// What the task's start was still waiting for when it was stopped.
+    var startObstacle: Reason?
     /// Whether the run finished without a Pod that another node could take over, because the Pod
     /// was never allowed to start, was evicted or has vanished.
     package private(set) var hasNoPod = false
@@ -106,11 +108,14 @@ package struct RunMachine: Equatable, Sendable {
             phase = .running
             return end(.runnerEnded, grace: rules.grace, at: now)
         case .startFailed(let why):
-            guard phase == .starting else { return [] }
+            guard phase != .idle, ending == nil else { return [] }
             ending = .failed(why)
             return [.note(why)] + finish()
         case .declined(let why):
-            return phase == .starting ? giveBack(because: why) : []
+            guard phase != .idle, ending == nil else { return [] }
+            return isKilledOrTimedOut ? finish() : giveBack(because: why)
+        case .startCancelled:
+            return stop.map { handle(.declined(reason(for: $0)), at: now) } ?? []
         case .ended(let ending):
             return ended(ending, at: now)
         case .outputClosed:
@@ -154,7 +159,7 @@ package struct RunMachine: Equatable, Sendable {
         case .declined(let why): cause = why
         case .ended(.unreachable(let why)): cause = .relaying(why)
         case .startFailed(let why) where rules.isAdopted: cause = .relaying(why)
-        case .granted, .started, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
+        case .granted, .started, .startCancelled, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
             .treeAlive, .leftovers, .kill, .deadlineReached:
             return nil
         }

@@ -1,25 +1,25 @@
 // Which code carries out which kind of task.
 
+internal import HTTPClient
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// Starts the task of `order`; returns `nil` for a run in a worker.
-    func makeTask(
-        _ order: RunOrder,
-        at tenantHost: TenantHost,
-        _ secrets: [String: String]
-    ) throws(SpawnError) -> (any RunningTask)? {
-        let run = order.grant.run
-        let receive: TaskReceiver = { [weak self] event in
-            self?.assumeIsolated { $0.receive(event, of: run) }
-        }
-        let values = try TaskVariables.neededValues(for: order, secrets: secrets)
+    /// Returns the receiver of the events of `run`'s task.
+    func receiver(of run: RunID) -> TaskReceiver {
+        { [weak self] event in self?.assumeIsolated { $0.receive(event, of: run) } }
+    }
+
+    /// Takes over a prepared task, and starts it if need be; returns `nil` for a run in a worker.
+    func makeTask(_ prepared: PreparedTask) throws(SpawnError) -> (any RunningTask)? {
+        let (order, tenantHost) = (prepared.inputs.order, prepared.inputs.host)
+        let (run, values) = (order.grant.run, prepared.inputs.values)
+        let receive = receiver(of: run)
         let context = TaskContext(
             order: order,
             host: tenantHost,
-            secrets: secrets,
+            secrets: prepared.inputs.secrets,
             values: values,
             loop: loop,
             http: http,
@@ -27,26 +27,22 @@ extension RunManager {
             proxy: host.proxy,
             receive: receive
         )
-        switch order.spec.task {
-        case .shell(let task): return try ShellRun(task, in: context, folders: folders)
-        case .container(let task):
-            var filled = try TaskVariables.applying(values, to: task, of: order.spec)
-            var secrets = secrets
-            if let text = task.registryPassword {
-                let password = try SpawnError.forbidding { try TaskTemplate(text) }
-                filled.registryPassword = try SpawnError.forbidding {
-                    try password.filled(with: values)
-                }
-                // The container has no need of the registry's password.
-                for name in password.secrets { secrets[name] = nil }
-            }
-            let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
+        var identity = HTTPIdentity()
+        switch try prepared.work.get() {
+        case .shell(let start):
+            if let text = start.substitution { receive(.result(Completion.interpreterResult, text)) }
+            return ShellRun(start, on: loop, receive: receive)
+        case .container(let plan):
             // Podman refuses all work while a process that it remembers is a zombie.
             reapStrays(in: snapshotOfThisTurn())
             return try ContainerRun(plan, by: containers, in: context)
+        case .http(let read): identity = read
+        case .other: break
+        }
+        switch order.spec.task {
+        case .shell, .container: preconditionFailure("\(run) was not prepared")
         case .pod(let task): return try start(task, in: context)
         case .http(let task):
-            let identity = try tenantHost.identity(of: task)
             let callback = task.isAsynchronous ? makeCallback(of: run) : nil
             scheduleSlowCallCheck()
             return HTTPRun(task, in: context, identity: identity, callback: callback)

@@ -8,7 +8,7 @@ internal import Workers
 
 /// Executes run orders and reports every run exactly once.
 ///
-/// Everything happens on one loop, with no thread per run. A report is sent once every process of
+/// A started run needs only the loop, and no thread of its own. A report is sent once every process of
 /// the run's session has ended (or survived KILL), so it can serve as proof. It is written to disk
 /// first, and kept until ``recorded(_:)``. Output reaches the sink within 50 ms or 192 KB; a task
 /// that prints faster than the sink accepts blocks on its pipe.
@@ -104,6 +104,7 @@ package actor RunManager: EventLoopActor {
     private var nextCheck: MonotonicInstant?
     /// The orders that are queued to start.
     private var waiting: ArraySlice<RunOrder> = []
+    var starts = StartsInProgress()
     private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
@@ -118,7 +119,7 @@ package actor RunManager: EventLoopActor {
     var finished = BoundedMap<RunState>(limit: historyLimit)
 
     /// - Parameters:
-    ///   - loop: Runs everything; starting a child blocks it for about half a millisecond.
+    ///   - loop: Runs everything but what ``PreparedTask`` does.
     ///   - sink: Receives the output. A failing sink loses output, never a run.
     ///   - http: Sends the requests of HTTP tasks.
     ///   - host: The permissions and resources of tasks on this host.
@@ -155,7 +156,7 @@ package actor RunManager: EventLoopActor {
         self.takeOrphanSnapshot = takeOrphanSnapshot
         logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
         journal = try RunJournal(dataFolder: dataFolder)
-        folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, on: loop, log: log)
+        folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
         containers = .init(dataFolder: dataFolder, cgroups: host.cgroups, on: loop, log: log)
     }
 
@@ -183,16 +184,20 @@ package actor RunManager: EventLoopActor {
         for order in orders { start(order) }
     }
 
-    private func startNext() {
+    func startNext() {
         let end = SystemClock.monotonic + .microseconds(500)
         batchHosts = [:]
         defer { batchHosts = nil }
-        repeat {
-            for _ in 0..<max(1, journalNextCalls()) {
-                if let order = waiting.popFirst() { begin(order) }
+        var journaled = 0
+        while !waiting.isEmpty {
+            if !isStopping, let time = starts.busyUntil { return schedule(at: time) { $0.startNext() } }
+            if journaled == 0 {
+                guard SystemClock.monotonic < end else { return schedule { $0.startNext() } }
+                journaled = max(1, journalNextCalls())
             }
-        } while !waiting.isEmpty && SystemClock.monotonic < end
-        if !waiting.isEmpty { schedule { $0.startNext() } }
+            journaled -= 1
+            if let order = waiting.popFirst() { begin(order) }
+        }
     }
 
     /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
@@ -333,6 +338,9 @@ package actor RunManager: EventLoopActor {
         for action in entry.machine.handle(event, at: SystemClock.monotonic) {
             switch action {
             case .start: launch(entry)
+            case .end(let signal) where entry.task is StartingTask:
+                entry.machine.startObstacle = starts.tasks[run]?.obstacle
+                entry.task?.end(signal, in: snapshotOfThisTurn())
             case .end(let signal) where runs[run]?.order.spec.task.app != nil: cancel(run, signal)
             case .end(let signal): runs[run]?.task?.end(signal, in: snapshotOfThisTurn())
             case .checkTree: check(run)
@@ -350,39 +358,7 @@ package actor RunManager: EventLoopActor {
         }
     }
 
-    private func launch(_ entry: Active) {
-        let order = entry.order
-        let run = order.grant.run
-        guard isTrusted(order) else {
-            let why = Reasons.endings.notStarted("its node could not reach the store in time")
-            return handle(.declined(why), for: run)
-        }
-        do throws(SystemError) {
-            try journal.recordIntent(order)
-        } catch {
-            // Without a journal entry, the run's processes could outlive the runner undetected.
-            return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
-        }
-        do {
-            let tenantHost = try host(of: order.name.tenant)
-            let resolver = tenantHost.secrets
-            let secrets = try resolver.values(of: order.spec.secrets, opened: order.secrets)
-            let hidden = order.spec.printedForms(of: secrets)
-            if let why = SecretMask.refusal(of: hidden) {
-                return handle(.startFailed(why), for: run)
-            }
-            logs[run]?.hide(hidden.map { Array($0.utf8) })
-            let task = try makeTask(order, at: tenantHost, secrets)
-            entry.task = task
-            if let task { recordLeader(of: run, task) }
-            log.debug("run.started", ["run": run.text, "job": order.name.description])
-            handle(.started, for: entry)
-        } catch {
-            handle(.startFailed("\(error)"), for: run)
-        }
-    }
-
-    private func host(of tenant: String) throws -> TenantHost {
+    func host(of tenant: String) throws(SpawnError) -> TenantHost {
         if let known = batchHosts?[tenant] { return known }
         let tenantHost = try host.serving(tenant)
         batchHosts?[tenant] = tenantHost
@@ -397,16 +373,6 @@ package actor RunManager: EventLoopActor {
         }
         let task = runs[run]?.task as? HTTPRun
         return task?.callback(token: token, outcome: outcome) ?? false
-    }
-
-    private func recordLeader(of run: RunID, _ task: any RunningTask) {
-        guard let leader = task.processID.flatMap(ProcessTable.entry(of:)) else { return }
-        do throws(SystemError) {
-            try journal.record(run, leader: leader)
-        } catch {
-            // The intent is journaled, so the next runner finds the processes by their environment.
-            log.warning("run.unrecorded", ["run": run.text, "error": "\(error)"])
-        }
     }
 
     func receive(_ event: TaskEvent, of run: RunID) {
@@ -510,6 +476,9 @@ extension RunManager {
         var leaders = mailers.union(spareIDs).union(containers.processIDs)
         leaders.formUnion(PluginCredentials.processIDs)
         for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
+        // The snapshot is read on first use, which must precede this look at children being started.
+        guard snapshot.isComplete else { return }
+        leaders.formUnion(starts.tasks.values.compactMap(\.processID))
         ChildReaper.reapStrays(in: snapshot, sparing: leaders)
     }
 

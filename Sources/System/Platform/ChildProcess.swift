@@ -78,22 +78,21 @@ package final class ChildProcess: Sendable {
         on loop: EventLoop,
         receive: @escaping @Sendable (ChildEvent) -> Void
     ) throws(SpawnError) -> ChildProcess {
-        let spawned = try SpawnedChild(command)
-        return ChildProcess(spawned, of: command, loop: loop, receive: receive)
+        ChildProcess(try SpawnedChild(command), on: loop, receive: receive)
     }
 
-    private init(
+    /// Watches a child that any thread has started; call it on the thread of `loop`.
+    package init(
         _ spawned: SpawnedChild,
-        of command: ChildCommand,
-        loop: EventLoop,
+        on loop: EventLoop,
         receive: @escaping @Sendable (ChildEvent) -> Void
     ) {
         processID = spawned.processID
         self.loop = loop
         self.receive = receive
         let pipes = [ChildStream.out: spawned.output, .err: spawned.errors]
-        cgroup = command.cgroup
-        let tree = ProcessTree(session: spawned.processID, marker: command.marker)
+        cgroup = spawned.cgroup
+        let tree = ProcessTree(session: spawned.processID, marker: spawned.marker)
         state = Mutex(State(pipes: pipes, pidfd: spawned.pidfd, tree: tree))
         // The loop keeps this object alive until the pipes are closed and the child has exited.
         loop.watch(spawned.pidfd) { self.checkForExit() }

@@ -3,8 +3,10 @@
 internal import CLinux
 internal import Glibc
 
-/// A newly started child's pid and descriptors, which the caller owns.
-struct SpawnedChild {
+/// A newly started child's pid and descriptors, which the caller must pass to a ``ChildProcess``.
+package struct SpawnedChild: Sendable {
+    package let cgroup: CgroupFolder?
+    let marker: ProcessMarker?
     let processID: Int32
     /// A descriptor that becomes readable when the child exits.
     let pidfd: Int32
@@ -12,8 +14,13 @@ struct SpawnedChild {
     let output: Int32
     let errors: Int32
 
-    init(_ command: ChildCommand) throws(SpawnError) {
+    /// Starts `command`, unless `pending` was cancelled.
+    ///
+    /// It blocks until the kernel has entered the directory and loaded the program. That takes
+    /// about half a millisecond, but has no limit on a network's file system.
+    package init(_ command: ChildCommand, as pending: PendingChild? = nil) throws(SpawnError) {
         try command.checkText()
+        (self.cgroup, marker) = (command.cgroup, command.marker)
         var owned = OwnedDescriptors()
         let input =
             if let given = command.inputDescriptor { given } else {
@@ -27,7 +34,8 @@ struct SpawnedChild {
             for pipe in [output, errors] { fchmod(pipe.writing, 0o622) }
         }
         let descriptors = (input, output.writing, errors.writing)
-        let result = try Self.start(command, descriptors: descriptors, cgroup: cgroup)
+        guard pending?.begin() != false else { throw .forbidden("the start was cancelled") }
+        let result = try Self.start(command, descriptors: descriptors, cgroup: cgroup, as: pending)
         processID = result.process
         pidfd = result.pidfd
         self.output = owned.keep(output.reading)
@@ -38,12 +46,14 @@ struct SpawnedChild {
     private static func start(
         _ command: ChildCommand,
         descriptors: (Int32, Int32, Int32),
-        cgroup: Int32
+        cgroup: Int32,
+        as pending: PendingChild?
     ) throws(SpawnError) -> clinux_spawn_result {
         var result = clinux_spawn_result()
         var plan = unsafe clinux_spawn_plan()
         unsafe plan.descriptors = descriptors
         unsafe plan.cgroup = cgroup
+        unsafe plan.announcement = pending?.announcement
         unsafe plan.mask = command.umask.map { Int32($0) } ?? -1
         if let niceness = command.niceness {
             unsafe plan.has_niceness = 1
@@ -54,7 +64,7 @@ struct SpawnedChild {
         unsafe plan.no_new_privileges = command.isWithoutNewPrivileges ? 1 : 0
         let limits = command.limits.kernelLimits.map(\.limit)
         let memory = CMemory()
-        defer { withExtendedLifetime(memory) {} }
+        defer { withExtendedLifetime((memory, pending)) {} }
         unsafe plan.program = memory.string(command.program)
         unsafe plan.arguments = memory.strings([command.program] + command.arguments)
         unsafe plan.environment = memory.strings(command.environment.map { "\($0)=\($1)" })

@@ -12,6 +12,8 @@ package struct SecretResolver: Equatable, Sendable {
     private var folders: [String]
     /// Other tenants' folders, which may be nested inside `folders`.
     private var reserved: [String] = []
+    /// Whether `folders` are those that all tenants without their own share.
+    private var isShared = false
 
     /// - Parameter folders: Absolute paths; empty if this node has no secret files for jobs.
     package init(folders: [String] = [standardFolder]) {
@@ -22,11 +24,15 @@ package struct SecretResolver: Equatable, Sendable {
     func narrowed(to own: [String], besides reserved: [String]) -> Self {
         var narrowed = Self(folders: own.isEmpty ? folders : own)
         narrowed.reserved = reserved.filter { !own.contains($0) }
-        // A folder assigned to a tenant is no longer shared.
-        guard own.isEmpty, !reserved.isEmpty else { return narrowed }
-        let shared = Set(reserved.map { FileStore.realPath($0) ?? $0 })
-        narrowed.folders.removeAll { shared.contains(FileStore.realPath($0) ?? $0) }
+        narrowed.isShared = own.isEmpty
         return narrowed
+    }
+
+    /// The folders without shared ones that were assigned to a tenant; it may block on a mount.
+    private var usableFolders: [String] {
+        guard isShared, !reserved.isEmpty else { return folders }
+        let assigned = Set(reserved.map { FileStore.realPath($0) ?? $0 })
+        return folders.filter { !assigned.contains(FileStore.realPath($0) ?? $0) }
     }
 
     /// Why a run cannot have its secrets, with what to do about it.
@@ -62,13 +68,14 @@ package struct SecretResolver: Equatable, Sendable {
     /// Reads the secret file at `path`; an error message starts with `name`.
     func value(of path: String, called name: String) throws(Failure) -> String {
         do throws(SecretFile.ReadError) {
-            return try SecretFile.read(path, below: folders, reserved: reserved)
+            return try SecretFile.read(path, below: usableFolders, reserved: reserved)
         } catch {
             throw Failure(description: "\(name): \(message(for: error, path))")
         }
     }
 
     private func message(for refusal: SecretFile.ReadError, _ path: String) -> String {
+        let folders = usableFolders
         let allowed = folders.joined(separator: ", ")
         switch refusal {
         case .unreadable(let error): return "\(error)"

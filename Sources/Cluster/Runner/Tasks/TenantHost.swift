@@ -18,6 +18,21 @@ struct TenantHost: Sendable {
     let secrets: SecretResolver
     /// The root of the runs' cgroups; `nil` if runs get none.
     let cgroups: CgroupRoot?
+    /// The user of Rota's own helpers if it is ``taskUser``, and the effective one, once looked up.
+    var helperUsers: (task: HostUser?, effective: HostUser)?
+
+    /// Looks up the user of helpers, so that ``command(running:_:environment:)`` does not block.
+    func knowingHelperUsers() throws(SpawnError) -> Self {
+        var known = self
+        known.helperUsers = try lookUpHelperUsers()
+        return known
+    }
+
+    private func lookUpHelperUsers() throws(SpawnError) -> (task: HostUser?, effective: HostUser) {
+        if let helperUsers { return helperUsers }
+        let user = try taskUser.map(Self.lookUp)
+        return (user, user ?? .own)
+    }
 
     /// The command for a shell task, with its effective limits.
     ///
@@ -90,8 +105,7 @@ struct TenantHost: Sendable {
         _ arguments: [String],
         environment: [String: String]
     ) throws(SpawnError) -> ChildCommand {
-        let user = try taskUser.map(Self.lookUp)
-        let actual = user ?? .own
+        let (user, actual) = try lookUpHelperUsers()
         try SpawnError.forbidding { try rule.check(user: actual.name, own: actual.name) }
         var command = command(program, arguments, as: user)
         let home = user?.home ?? ProcessVariables.value(of: "HOME") ?? ""
@@ -102,7 +116,7 @@ struct TenantHost: Sendable {
         return command
     }
 
-    /// Starts `command` so that all its descendants can be found by `name` and ended with it.
+    /// Starts one of the host's own programs from the loop, and watches it there.
     ///
     /// - Returns: The child, and the cgroup created for it, which the caller removes.
     func spawn(
@@ -111,23 +125,8 @@ struct TenantHost: Sendable {
         on loop: EventLoop,
         receive: @escaping @Sendable (ChildEvent, CgroupFolder?) -> Void
     ) throws(SpawnError) -> (child: ChildProcess, cgroup: CgroupFolder?) {
-        var command = command
-        command.marker = ProcessMarker(name)
-        if let cgroups {
-            do throws(SystemError) {
-                command.cgroup = try cgroups.makeFolder(named: name, limits: command.limits)
-            } catch {
-                throw .cgroupRefused(cgroups.path, error)
-            }
-            command.limits = cgroups.perProcessLimits(command.limits)
-        }
-        let cgroup = command.cgroup
-        do throws(SpawnError) {
-            return (try ChildProcess.spawn(command, on: loop) { receive($0, cgroup) }, cgroup)
-        } catch {
-            cgroup?.remove()
-            throw error
-        }
+        let spawned = try command.start(named: name, under: cgroups)
+        return (ChildProcess(spawned, on: loop) { receive($0, spawned.cgroup) }, spawned.cgroup)
     }
 
     /// Reads the TLS files of an HTTP task; its private key is treated like any other secret.
@@ -189,6 +188,34 @@ struct TenantHost: Sendable {
         throw .forbidden(
             "there is no user \(name) on this node. Create it, or use an existing user"
         )
+    }
+}
+
+extension ChildCommand {
+    /// Starts the command so that all its descendants can be found by `name` and ended with it.
+    ///
+    /// The caller removes the child's cgroup.
+    func start(
+        named name: String,
+        under cgroups: CgroupRoot?,
+        as pending: PendingChild? = nil
+    ) throws(SpawnError) -> SpawnedChild {
+        var command = self
+        command.marker = ProcessMarker(name)
+        if let cgroups {
+            do throws(SystemError) {
+                command.cgroup = try cgroups.makeFolder(named: name, limits: limits)
+            } catch {
+                throw .cgroupRefused(cgroups.path, error)
+            }
+            command.limits = cgroups.perProcessLimits(limits)
+        }
+        do throws(SpawnError) {
+            return try SpawnedChild(command, as: pending)
+        } catch {
+            command.cgroup?.remove()
+            throw error
+        }
     }
 }
 

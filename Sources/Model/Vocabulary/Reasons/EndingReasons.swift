@@ -18,6 +18,14 @@ package final class EndingReasons: Catalogue {
         "journal-unwritable",
         "not started, because its node cannot write to its disk: {why}"
     )
+    package let startAwaits = Sentence<[String]>(
+        "start-awaits-path",
+        "its start is held up by {paths/ or }"
+    )
+    package let startAwaitsUser = PlainSentence(
+        "start-awaits-user",
+        "its start is held up by the lookup of its user"
+    )
     package let pullFailed = Sentence<String, String>(
         "pull-failed",
         "the image {image} could not be pulled: {why}"

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <linux/sched.h>
+#include <pthread.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -113,7 +114,8 @@ BORROWING static void join_cgroup(struct child *child) {
 BORROWING static int run_child(void *argument) {
   struct child *child = argument;
   const struct clinux_spawn_plan *plan = child->plan;
-  // No handler of the caller's may run here. Signals are blocked until the last moment.
+  if (plan->announcement) __atomic_store_n(plan->announcement, (pid_t)syscall(SYS_getpid), __ATOMIC_SEQ_CST);
+  // No handler of the caller's may run here, so signals are still blocked.
   for (int number = 1; number <= SIGNALS; number++) {
     if (number == SIGKILL || number == SIGSTOP) continue;
     syscall(SYS_rt_sigaction, number, default_action, NULL, SIGNALS / 8);
@@ -131,11 +133,12 @@ BORROWING static int run_child(void *argument) {
     if (syscall(SYS_getppid) != child->caller) fail(child, CLINUX_STEP_CALLER, ESRCH);
   }
   if (plan->no_new_privileges) TRY(CLINUX_STEP_PRIVILEGES, SYS_prctl, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  // As the user: a folder that this one may not enter is no folder for the task.
-  if (plan->directory) TRY(CLINUX_STEP_DIRECTORY, SYS_chdir, plan->directory);
+  // The last two steps may hang. Meanwhile the child must keep none of the caller's pipes and locks open, and must obey TERM.
   take_descriptors(child);
   unsigned long none = 0;
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &none, NULL, SIGNALS / 8);
+  // As the user: a folder that this one may not enter is no folder for the task.
+  if (plan->directory) TRY(CLINUX_STEP_DIRECTORY, SYS_chdir, plan->directory);
   syscall(SYS_execve, plan->program, plan->arguments, plan->environment);
   fail(child, CLINUX_STEP_PROGRAM, errno);
   return 127;
@@ -199,6 +202,19 @@ static int start_in_cgroup(struct child *child, char *stack) {
   return -1;
 }
 
+// A child that changes its user closes the shared memory to inspection. It must stay closed until no such child is left in it.
+static void count_other_users(int more) {
+  static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+  static int count, was_dumpable;
+  pthread_mutex_lock(&lock);
+  if (count == 0) was_dumpable = prctl(PR_GET_DUMPABLE, 0, 0, 0, 0) == 1;
+  count += more;
+  if (count == 0 && was_dumpable) prctl(PR_SET_DUMPABLE, 1, 0, 0, 0);
+  pthread_mutex_unlock(&lock);
+}
+
+pid_t clinux_announced(const pid_t *announcement) { return __atomic_load_n(announcement, __ATOMIC_SEQ_CST); }
+
 int clinux_spawn(const struct clinux_spawn_plan *plan, struct clinux_spawn_result *result) {
   _Alignas(64) char stack[STACK];
   *result = (struct clinux_spawn_result){.pidfd = -1};
@@ -206,14 +222,13 @@ int clinux_spawn(const struct clinux_spawn_plan *plan, struct clinux_spawn_resul
   // All 64 of them: the C library's calls leave out two that it keeps for itself.
   unsigned long all = ~0UL, before;
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &all, &before, SIGNALS / 8);
-  int dumpable = prctl(PR_GET_DUMPABLE, 0, 0, 0, 0);
+  if (plan->has_identity) count_other_users(1);
   int flags = CLONE_VM | CLONE_VFORK | CLONE_PIDFD | SIGCHLD;
   int process = plan->cgroup < 0 ? -1 : start_in_cgroup(&child, stack);
   // Before Linux 5.7, and where a sandbox does not know clone3(2), the child goes there itself.
   if (process < 0) process = __clone(run_child, stack + STACK, flags, &child, &result->pidfd);
   int error = errno;
-  // The memory was shared with one who changed its user, and has been closed to look at since.
-  if (plan->has_identity && dumpable == 1) prctl(PR_SET_DUMPABLE, 1, 0, 0, 0);
+  if (plan->has_identity) count_other_users(-1);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &before, NULL, SIGNALS / 8);
   if (process < 0) {
     result->step = CLINUX_STEP_PROCESS;
@@ -222,6 +237,7 @@ int clinux_spawn(const struct clinux_spawn_plan *plan, struct clinux_spawn_resul
   }
   result->process = process;
   if (result->step == CLINUX_STEP_NONE) return 0;
+  if (plan->announcement) __atomic_store_n(plan->announcement, 0, __ATOMIC_SEQ_CST);
   while (waitpid(process, NULL, 0) < 0 && errno == EINTR) {
   }
   close(result->pidfd);

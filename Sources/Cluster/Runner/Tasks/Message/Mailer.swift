@@ -26,10 +26,18 @@ struct Mailer: Sendable {
                 "this host has no sendmail; install one, or add a channel of type mail"
             )
         }
+        let tenantHost: TenantHost
+        do {
+            let subject = "the user of the tenant \(message.tenant)"
+            tenantHost = try await BlockingCalls.read(subject, within: Sender.fileTimeout) {
+                try host.serving(message.tenant).knowingHelperUsers()
+            }
+        } catch {
+            return .hostFailure(.later, "\(error)")
+        }
         return await withCheckedContinuation { continuation in
             loop.call {
                 do throws(SpawnError) {
-                    let tenantHost = try host.serving(message.tenant)
                     let fix = "ask the host's owner to add `program \(program)` to it"
                     try SpawnError.forbidding {
                         try tenantHost.rule.check(program: program, fix: fix)

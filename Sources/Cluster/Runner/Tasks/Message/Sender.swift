@@ -11,6 +11,8 @@ internal import Vocabulary
 /// The host's rules on secrets, programs and addresses apply, as for a task of the same tenant.
 struct Sender: Sendable {
     static let timeout = Duration.seconds(20)
+    /// How long reading a file or looking up a user may take.
+    static let fileTimeout = Duration.seconds(5)
 
     let host: TaskHost
     /// The sendmail launcher; `nil` if this process may not start programs.
@@ -26,18 +28,17 @@ struct Sender: Sendable {
         if let why = delivery.channel.validationError(ofRecipient: message.address.recipient) {
             return Attempt(.refused, why)
         }
-        var identity = HTTPIdentity()
+        let identity: HTTPIdentity
         var sheet: [UInt8]?
         do {
-            delivery.channel = try revealedChannel(of: delivery)
-            identity.authorityText = try delivery.channel.spec.authorities.map {
-                try TenantHost.certificates(in: $0, called: "the channel's authorities")
-            }
+            (delivery.channel, identity) = try await readFiles(for: delivery)
             if message.document.attachment.hasSuffix(".xlsx") {
                 sheet = try Spreadsheet.bytes(of: message.document.table)
             }
         } catch {
-            let isHostError = error is SecretResolver.Failure || error is SpawnError
+            let isHostError =
+                error is SecretResolver.Failure || error is SpawnError || error is SystemError
+                || error is BlockingCalls.Timeout
             return isHostError ? .hostFailure(.later, "\(error)") : Attempt(.refused, "\(error)")
         }
         let channel = delivery.channel
@@ -51,6 +52,23 @@ struct Sender: Sendable {
             : await Exchange(sender: self, delivery: delivery, identity: identity).send(request)
         if message.isTest { attempt.request = channel.masked.request(message, at: now).text }
         return attempt
+    }
+
+    /// Returns the channel with its secrets and authorities, whose files may be on a hanging mount.
+    private func readFiles(for delivery: Delivery) async throws -> (Channel, HTTPIdentity) {
+        @Sendable func read() throws -> (Channel, HTTPIdentity) {
+            let channel = try revealedChannel(of: delivery)
+            var identity = HTTPIdentity()
+            identity.authorityText = try channel.spec.authorities.map {
+                try TenantHost.certificates(in: $0, called: "the channel's authorities")
+            }
+            return (channel, identity)
+        }
+        let (spec, message) = (delivery.channel.spec, delivery.message)
+        guard spec.authorities != nil || spec.secretReferences.values.contains(where: { $0.storedName == nil })
+        else { return try read() }
+        let subject = "the files of the channel \(message.address.channel) in \(message.tenant)"
+        return try await BlockingCalls.read(subject, within: Self.fileTimeout, read)
     }
 
     /// The channel with the values of the secrets that it names.

@@ -5,26 +5,25 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Creates and removes a folder for each run with files; called on the manager's loop only.
+/// Creates and removes a folder for each run with files.
 ///
 /// All are inside one parent folder, `root`, which other users can traverse but not list. A marker
 /// file in the data folder names each folder and its owner, so that the next runner process finds
 /// leftovers. Any user can create entries in the parent, so its contents are not trusted.
 final class RunFolders: Sendable {
-    private let baseFolder: String
+    let baseFolder: String
     /// The directory with one marker file per run folder, under the same name.
     private let markerFolder: String
-    private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
+    /// The parent folder; its lock keeps it from being removed between its check and its use.
     private let lastRoot = Mutex<String?>(nil)
 
     /// Prepares to keep run folders below `baseFolder`, which every task user must be able to
     /// reach.
-    init(in baseFolder: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
+    init(in baseFolder: String, dataFolder: String, log: DaemonLog) {
         self.baseFolder = baseFolder
         markerFolder = dataFolder + "/run-folders"
-        self.loop = loop
         self.log = log
     }
 
@@ -46,16 +45,18 @@ final class RunFolders: Sendable {
     func make(with files: [TaskFile], for owner: HostUser) throws(SpawnError) -> Folder {
         var begun: Folder?
         do throws(SystemError) {
-            let root = try preparedRoot()
-            let folder = Folder(root: root, name: Self.unguessableName(), owner: owner)
-            begun = folder
-            try FileStore.makeFolder(markerFolder, mode: 0o700)
-            try FileStore.rewrite("\(markerFolder)/\(folder.name)", with: folder.marker)
-            let parent = try OpenFolder(root)
-            try owner.withFileRights { () throws(SystemError) in
-                try Self.write(files, into: parent.makeFolder(folder.name))
+            return try lastRoot.withLock { last throws(SystemError) in
+                let root = try preparedRoot(after: last)
+                let folder = Folder(root: root, name: Self.unguessableName(), owner: owner)
+                (last, begun) = (root, folder)
+                try FileStore.makeFolder(markerFolder, mode: 0o700)
+                try FileStore.rewrite("\(markerFolder)/\(folder.name)", with: folder.marker)
+                let parent = try OpenFolder(root)
+                try owner.withFileRights { () throws(SystemError) in
+                    try Self.write(files, into: parent.makeFolder(folder.name))
+                }
+                return folder
             }
-            return folder
         } catch {
             if let begun { remove(begun) }
             throw .forbidden(
@@ -101,11 +102,10 @@ final class RunFolders: Sendable {
         } else {
             forget(folder.name)
         }
-        // Run on the loop, so that the parent cannot vanish between its check and its next use.
-        loop.call { [self] in
+        lastRoot.withLock { _ in
             if Self.isOwn(folder.root) { OpenFolder.removeIfEmpty(folder.root) }
-            removals.subtract(1, ordering: .releasing)
         }
+        removals.subtract(1, ordering: .releasing)
     }
 
     /// Removes a folder's marker file; a leftover one only costs the next runner one check.
@@ -114,11 +114,10 @@ final class RunFolders: Sendable {
     /// Returns the parent folder, creating a new one unless the last is still ours.
     ///
     /// It is removed when empty, so another user may have taken its name.
-    private func preparedRoot() throws(SystemError) -> String {
-        if let root = lastRoot.withLock({ $0 }), Self.isOwn(root) { return root }
+    private func preparedRoot(after last: String?) throws(SystemError) -> String {
+        if let last, Self.isOwn(last) { return last }
         let root = "\(baseFolder)/rota-runs-\(Self.unguessableName())"
         try OpenFolder.makeUnlisted(root)
-        lastRoot.withLock { $0 = root }
         return root
     }
 

@@ -41,6 +41,8 @@ struct clinux_spawn_plan {
   int ends_with_caller;
   /// Set-user-id programs and file capabilities give nothing; for all offspring too.
   int no_new_privileges;
+  /// Where the child writes its id at once, for other threads to read with `clinux_announced`; may be NULL.
+  pid_t *announcement;
 };
 
 /// What a child could not do, in the order in which it does them.
@@ -54,8 +56,8 @@ enum clinux_spawn_step {
   CLINUX_STEP_IDENTITY,
   CLINUX_STEP_CALLER,
   CLINUX_STEP_PRIVILEGES,
-  CLINUX_STEP_DIRECTORY,
   CLINUX_STEP_DESCRIPTORS,
+  CLINUX_STEP_DIRECTORY,
   CLINUX_STEP_PROGRAM,
 };
 
@@ -76,6 +78,9 @@ struct clinux_spawn_result {
 /// The calling thread waits until the program has been loaded, as with vfork(2). So it hangs for as
 /// long as the kernel takes to enter the folder or to open the program.
 int clinux_spawn(const struct clinux_spawn_plan *plan, struct clinux_spawn_result *result);
+
+/// The id of the child that is being started with this `announcement`; 0 before it exists, and after it has failed.
+pid_t clinux_announced(const pid_t *announcement);
 
 /// The hard limit RLIMIT_RTTIME of a process, its parent's or zombie's too: where a mark is kept.
 /// Returns 0, or -1 with `errno` set.

@@ -1,0 +1,116 @@
+// Starts tasks without letting the loop wait for a file, a user or a program that a job has named.
+
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+/// The starts that are under way on other threads, including those whose runs have ended.
+struct StartsInProgress {
+    /// How long later orders wait for a start, which keeps their order and the threads few.
+    private static let turn = Duration.milliseconds(5)
+
+    var tasks: [RunID: StartingTask] = [:]
+    var latest: RunID?
+
+    /// The time until which no other order is begun, if the latest start still has its turn.
+    var busyUntil: MonotonicInstant? {
+        let end = latest.flatMap { tasks[$0] }.map { $0.beganAt + Self.turn }
+        return end.flatMap { SystemClock.monotonic < $0 ? $0 : nil }
+    }
+}
+
+extension RunManager {
+    /// How many threads may hang in starts of one job's definition after their runs have ended.
+    private static let abandonedStartLimit = 4
+
+    func launch(_ entry: Active) {
+        let order = entry.order
+        let run = order.grant.run
+        guard isTrusted(order) else {
+            let why = Reasons.endings.notStarted("its node could not reach the store in time")
+            return handle(.declined(why), for: run)
+        }
+        do throws(SystemError) {
+            try journal.recordIntent(order)
+        } catch {
+            // Without a journal entry, the run's processes could outlive the runner undetected.
+            return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
+        }
+        do throws(SpawnError) {
+            let tenantHost = try host(of: order.name.tenant)
+            if PreparedTask.mayBlock(order) {
+                try prepareOffLoop(entry, at: tenantHost)
+            } else {
+                try adopt(PreparedTask(order, at: tenantHost, folders: folders, as: nil), as: entry)
+            }
+            handle(.started, for: run)
+        } catch {
+            failStart(of: run, with: error)
+        }
+    }
+
+    private func failStart(of run: RunID, with error: SpawnError) {
+        handle(.startFailed("\(error)"), for: run)
+    }
+
+    private func prepareOffLoop(_ entry: Active, at tenantHost: TenantHost) throws(SpawnError) {
+        let (order, run) = (entry.order, entry.order.grant.run)
+        let hanging = starts.tasks.filter { runs[$0] == nil && $1.definition == order.grant.digest }
+        if hanging.count >= Self.abandonedStartLimit, let why = hanging.first?.value.obstacle {
+            throw .forbidden("not started, because earlier starts of this job hang: \(why)")
+        }
+        let start = StartingTask(of: order) { [loop, weak self] in
+            loop.call { [weak self] in self?.assumeIsolated { $0.handle(.startCancelled, for: run) } }
+        }
+        do throws(SystemError) {
+            try BlockingCalls.start { [loop, folders, weak self] in
+                let prepared = PreparedTask(order, at: tenantHost, folders: folders, as: start)
+                loop.call { [weak self] in self?.assumeIsolated { $0.finishStart(prepared, start) } }
+            }
+        } catch {
+            throw .system(error)
+        }
+        (starts.tasks[run], starts.latest, entry.task) = (start, run, start)
+        schedule(after: StartingTask.patience) { manager in
+            guard manager.runs[run] != nil, let why = manager.starts.tasks[run]?.obstacle else {
+                return
+            }
+            manager.addNote(why.text, in: run)
+        }
+    }
+
+    private func finishStart(_ prepared: PreparedTask, _ start: StartingTask) {
+        let run = prepared.inputs.order.grant.run
+        starts.tasks[run] = nil
+        defer { startNext() }
+        guard let entry = runs[run] else {
+            guard case .success(.shell(let late)) = prepared.work else { return }
+            let task = ShellRun(late, on: loop) { _ in }
+            task.end(.kill, in: snapshotOfThisTurn())
+            return task.release()
+        }
+        // A task without a child of its own may be stopped until this moment.
+        guard !start.child.isCancelled else { return }
+        do throws(SpawnError) {
+            try adopt(prepared, as: entry)
+            if entry.isPaused { entry.task?.pauseOutput() }
+            if let signal = start.missedSignal { entry.task?.end(signal, in: ProcessSnapshot()) }
+        } catch {
+            failStart(of: run, with: error)
+        }
+    }
+
+    private func adopt(_ prepared: PreparedTask, as entry: Active) throws(SpawnError) {
+        let run = entry.order.grant.run
+        logs[run]?.hide(prepared.hidden.map { Array($0.utf8) })
+        entry.task = try makeTask(prepared)
+        log.debug("run.started", ["run": run.text, "job": entry.order.name.description])
+        guard let leader = entry.task?.processID.flatMap(ProcessTable.entry(of:)) else { return }
+        do throws(SystemError) {
+            try journal.record(run, leader: leader)
+        } catch {
+            // The intent is journaled, so the next runner finds the processes by their environment.
+            log.warning("run.unrecorded", ["run": run.text, "error": "\(error)"])
+        }
+    }
+}

@@ -1,0 +1,49 @@
+// What stands for a task while another thread prepares and starts it.
+
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// A task that may be waiting for a mount or for the name service; it can be ended like any other.
+final class StartingTask: RunningTask {
+    /// How long a start may take before the run says what it is waiting for.
+    static let patience = Duration.seconds(1)
+
+    let child = PendingChild()
+    /// The job's definition, which decides what the start waits for.
+    let definition: Digest
+    let beganAt = SystemClock.monotonic
+    private let awaited = Mutex<Reason?>(nil)
+    private let missed = Mutex<EndSignal?>(nil)
+    private let onCancel: @Sendable () -> Void
+
+    /// `onCancel` is called if the task is ended so early that it will certainly never begin.
+    init(of order: RunOrder, onCancel: @escaping @Sendable () -> Void) {
+        definition = order.grant.digest
+        self.onCancel = onCancel
+    }
+
+    /// What the start is waiting for, once that has lasted unusually long.
+    var obstacle: Reason? {
+        beganAt.duration(to: SystemClock.monotonic) < Self.patience ? nil : awaited.withLock(\.self)
+    }
+
+    /// The signal that came just before the child existed, and that the started task must get.
+    var missedSignal: EndSignal? { missed.withLock(\.self) }
+
+    func wait(for paths: [String]) { awaited.withLock { $0 = Reasons.endings.startAwaits(paths) } }
+    func waitForUser() { awaited.withLock { $0 = Reasons.endings.startAwaitsUser() } }
+
+    var processID: Int32? { child.processID }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        guard !child.cancel() else { return onCancel() }
+        if !child.end(signal) { missed.withLock { $0 = signal } }
+    }
+
+    func isGone(in snapshot: ProcessSnapshot) -> Bool { false }
+    func pauseOutput() {}
+    func resumeOutput() {}
+    func closeOutput() {}
+    func release() {}
+}

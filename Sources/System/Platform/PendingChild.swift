@@ -1,0 +1,46 @@
+// A child that another thread is starting.
+
+internal import CLinux
+internal import Glibc
+internal import Synchronization
+
+/// Lets any thread prevent a start, or end a child that hangs before it has loaded its program.
+// Guarded by `phase`, and by the atomic accesses of `clinux_spawn` and `clinux_announced`.
+@safe package final class PendingChild: @unchecked Sendable {
+    private enum Phase { case expected, begun, cancelled }
+
+    let announcement = UnsafeMutablePointer<pid_t>.allocate(capacity: 1)
+    private let phase = Mutex(Phase.expected)
+
+    package init() { unsafe announcement.initialize(to: 0) }
+
+    deinit { unsafe announcement.deallocate() }
+
+    /// The child's id, from its first instruction on.
+    package var processID: Int32? {
+        let id = unsafe clinux_announced(announcement)
+        return id > 0 ? id : nil
+    }
+
+    package var isCancelled: Bool { phase.withLock { $0 == .cancelled } }
+
+    /// Returns whether it is certain that no child has been started, or ever will be.
+    package func cancel() -> Bool { move(to: .cancelled) }
+
+    /// Signals the child, and returns whether there is one yet.
+    package func end(_ signal: EndSignal) -> Bool {
+        guard let processID else { return false }
+        for number in signal.numbers { kill(processID, number) }
+        return true
+    }
+
+    /// Returns whether the start may go ahead.
+    func begin() -> Bool { move(to: .begun) }
+
+    private func move(to next: Phase) -> Bool {
+        phase.withLock { phase in
+            if phase == .expected { phase = next }
+            return phase == next
+        }
+    }
+}
