@@ -18,6 +18,8 @@ package struct MemberFlags: OptionSet, Sendable {
     package static let runnerUnresponsive = Self(rawValue: 32)
     /// The member has not renewed its proof of life in the store for a while, so it starts no runs.
     package static let sessionLost = Self(rawValue: 64)
+    /// The member's host can start no tasks, for example because it has run out of processes.
+    package static let cannotStart = Self(rawValue: 128)
 
     package let rawValue: UInt8
 

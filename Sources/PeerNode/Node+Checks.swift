@@ -129,6 +129,9 @@ extension NodeContext {
         guard await runner.isReady, !health.conditions.isRunnerUnresponsive else {
             return .fail(.runner, reasons.runnerSilent(), fix: "journalctl -u rota-runner")
         }
+        if let error = health.conditions.hostError {
+            return .fail(.runner, reasons.cannotStart(error), fix: "journalctl -u rota-runner")
+        }
         if let lag = await runner.mismatch {
             return lag.checkResult(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }

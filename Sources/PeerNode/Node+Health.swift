@@ -27,7 +27,7 @@ extension NodeContext {
             let members = gossip.members
             checkClock(at: members, &clock)
             compareZoneData(members, &zoneData)
-            await checkDisk()
+            checkDisk()
             await checkTenants(&capabilities)
             await loop.run {
                 for _ in 0..<Self.roundsPerHostCheck where !Task.isCancelled {
@@ -63,6 +63,7 @@ extension NodeContext {
         flags[.diskFull] = conditions.isDiskFull
         flags[.resultsDelayed] = await areCompletionsLate
         flags[.runnerUnresponsive] = conditions.isRunnerUnresponsive
+        flags[.cannotStart] = conditions.hostError != nil
         flags[.sessionLost] = conditions.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         await broker.admit(admission(ofWorkersUnder: flags), as: name)
@@ -145,6 +146,16 @@ extension NodeContext {
         )
     }
 
+    /// Takes this node out of the race while its runner reports that the host can start no tasks.
+    func record(hostError error: String?) async {
+        let hadError = health.conditions.hostError != nil
+        health.change { $0.hostError = error }
+        guard hadError != (error != nil) else { return }
+        await dispatcher.handle(.host(canStart: error == nil))
+        guard let error else { return log.info("host.back") }
+        log.error("host.out-of-race", ["error": error, "effect": "this node accepts no runs"])
+    }
+
     private func checkSession() async {
         let isTrusted = await dispatcher.isTrusted
         health.change {
@@ -152,14 +163,12 @@ extension NodeContext {
         }
     }
 
-    private func checkDisk() async {
+    private func checkDisk() {
         let folder = settings.member.dataFolder
-        let isScarce = DiskSpace.isLow(
+        let isFull = DiskSpace.isLow(
             at: folder,
             pending: DiskSpace.pendingBytes(by: "\(folder)/logs.db")
         )
-        if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
-        let isFull = await !dispatcher.isDiskWritable || isScarce
         guard health.set(\.isDiskFull, to: isFull) else { return }
         guard isFull else { return log.info("disk.has-room", ["folder": folder]) }
         let fields: KeyValuePairs<String, String> = [
@@ -167,18 +176,6 @@ extension NodeContext {
             "next": "free some space, or lower the jobs' keep.log and keep.runs",
         ]
         log.error("disk.full", fields)
-    }
-
-    /// Lets the node claim again once `folder` has room for a test file of 1 MiB.
-    private func probeDisk(at folder: String) async {
-        let path = folder + "/disk-probe"
-        do throws(SystemError) {
-            defer { FileStore.discard(path) }
-            try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
-            await dispatcher.handle(.disk(isWritable: true))
-        } catch {
-            log.debug("disk.unwritable", ["error": "\(error)"])
-        }
     }
 
     /// Switches to a time zone database that was installed while this node was running.

@@ -166,6 +166,7 @@ extension NodeContext {
             for order in orders { copier?.track(order) }
             await dispatcher.handle(.adopted(orders))
         case .runner(.slowCalls(let runs)): await dispatcher.handle(.slowCalls(runs))
+        case .runner(.hostError(let error)): await record(hostError: error)
         case .runner(.messages(let messages, let order)): send(messages, of: order)
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.reports(let reports)):

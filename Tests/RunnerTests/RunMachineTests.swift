@@ -124,6 +124,15 @@ import Vocabulary
         )
     }
 
+    @Test func `a start that is stopped before it begins is given back, unless it was killed`() {
+        func end(after stop: RunMachine.Event) -> String? {
+            transcript([(0, .granted), (0, .started), (100, stop), (101, .startCancelled)]).last
+        }
+        #expect(end(after: killed) == "101 killed, no status: killed by ann")
+        #expect(end(after: .sessionLost(grace: nil))?.hasPrefix("101 returned") == true)
+        #expect(end(after: .shutdown(grace: .zero))?.hasPrefix("101 returned") == true)
+    }
+
     @Test func `who ignores TERM is sent KILL until nobody is left`() {
         #expect(
             transcript([

@@ -33,6 +33,7 @@ import Vocabulary
         for request in requests { #expect(RunnerRequest(line: request.line) == request) }
         var news: [RunnerEvent] = [
             .hello(ProtocolVersions(1...3)), .known(order), .ready, .stopped,
+            .hostError("no processes"), .hostError(nil),
         ]
         news.append(.callback(3, isKnown: true))
         for exit in [nil, ExitStatus.code(3), .signal(9), .httpStatus(503)] {

@@ -160,7 +160,7 @@ struct ShellTaskTests {
         #expect(refused.reason.contains("does not allow the program /bin/sh"))
         try FileManager.default.removeItem(atPath: path)
         let unread = try await world.run(.shell("true"))
-        #expect(unread.state == .failed && unread.reason.contains("there is no such file"))
+        #expect(unread.state == .returned && unread.reason.contains("there is no such file"))
     }
 
     @Test(.needsCgroups)

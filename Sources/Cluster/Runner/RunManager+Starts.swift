@@ -34,7 +34,9 @@ extension RunManager {
             try journal.recordIntent(order)
         } catch {
             // Without a journal entry, the run's processes could outlive the runner undetected.
-            return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
+            fitness.doubtfulDisks.insert(.journal)
+            let why = Reasons.endings.journalUnwritable("\(error)")
+            return giveBack(run, forHostError: "\(error)", as: why)
         }
         do throws(SpawnError) {
             let tenantHost = try host(of: order.name.tenant)
@@ -47,10 +49,6 @@ extension RunManager {
         } catch {
             failStart(of: run, with: error)
         }
-    }
-
-    private func failStart(of run: RunID, with error: SpawnError) {
-        handle(.startFailed("\(error)"), for: run)
     }
 
     private func prepareOffLoop(_ entry: Active, at tenantHost: TenantHost) throws(SpawnError) {

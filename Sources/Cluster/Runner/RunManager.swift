@@ -105,6 +105,7 @@ package actor RunManager: EventLoopActor {
     /// The orders that are queued to start.
     private var waiting: ArraySlice<RunOrder> = []
     var starts = StartsInProgress()
+    var fitness: HostFitness
     private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
@@ -157,6 +158,7 @@ package actor RunManager: EventLoopActor {
         logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
+        fitness = HostFitness(trial: TrialStart(host: host, folders: folders, dataFolder: dataFolder))
         containers = .init(dataFolder: dataFolder, cgroups: host.cgroups, on: loop, log: log)
     }
 
@@ -300,11 +302,15 @@ package actor RunManager: EventLoopActor {
 
     /// Waits for a condition that has no notification; returns `false` once `deadline` has passed.
     @discardableResult
-    func poll(until deadline: MonotonicInstant, _ isMet: () -> Bool) async -> Bool {
+    func poll(
+        until deadline: MonotonicInstant,
+        every interval: Duration = .milliseconds(20),
+        _ isMet: () -> Bool
+    ) async -> Bool {
         while !isMet() {
             guard SystemClock.monotonic < deadline else { return false }
             await withCheckedContinuation { continuation in
-                loop.call(at: SystemClock.monotonic + .milliseconds(20)) { continuation.resume() }
+                loop.call(at: SystemClock.monotonic + interval) { continuation.resume() }
             }
         }
         return true
@@ -384,6 +390,7 @@ package actor RunManager: EventLoopActor {
         case .retry(let advice): runs[run]?.retry = advice
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
+        case .unsent(let ending): judgeByTrial(run, otherwise: .ended(ending))
         }
     }
 

@@ -52,6 +52,7 @@ package enum RunnerProcess {
         )
         log.info("runner.started", ["pid": "\(Machine.processID)"])
         await manager.adoptOrphans()
+        await manager.checkHost()
         try await server.open(manager)
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await server.ended() }

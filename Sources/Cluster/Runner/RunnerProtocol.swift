@@ -75,6 +75,10 @@ package enum RunnerEvent: Equatable, Sendable {
     case messages(MessageOrder)
     /// HTTP calls that are waiting for slow servers, resent on every connection; since version 5.
     case slowCalls([RunID])
+    /// Why the host can start no tasks, or `nil` once it can again; since version 7.
+    ///
+    /// It precedes the reports of the runs that are given back for it, and a handshake's ``ready``.
+    case hostError(String?)
     case stopped
 }
 
@@ -86,7 +90,7 @@ package enum RunnerEvent: Equatable, Sendable {
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
 /// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
-/// Version 7 adds `node_loss: never`. No release had 4 or 5 as its newest version.
+/// Version 7 adds `node_loss: never` and host errors. No release had 4 or 5 as its newest version.
 ///
 /// A node recognizes a runner of an earlier release by this number, so every release must raise it.
 package let runnerProtocolVersions = ProtocolVersions(1...7)
@@ -228,6 +232,7 @@ extension RunnerEvent {
         case unreadable
         case slowCalls = "slow-calls"
         case reportBatch = "report-batch"
+        case hostError = "host-error"
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -247,6 +252,7 @@ extension RunnerEvent {
         case .worked(let number, let response): (.worked, Line(response, number: number))
         case .messages(let order): (.messages, order.members)
         case .slowCalls(let runs): (.slowCalls, [.runs: .of(runs.map(\.text))])
+        case .hostError(let error): (.hostError, error.map { [.message: .string($0)] } ?? [:])
         case .stopped: (.stopped, [:])
         }
     }
@@ -281,6 +287,7 @@ extension RunnerEvent {
         case .worked: return .worked(line.number ?? 0, line.value)
         case .messages: return .messages(MessageOrder(line))
         case .slowCalls: return .slowCalls(line.runs)
+        case .hostError: return .hostError(line[.message]?.string)
         case .stopped: return .stopped
         }
     }

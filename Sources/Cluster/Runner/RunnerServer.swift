@@ -63,6 +63,9 @@ package actor RunnerServer: EventLoopActor {
             $0.reportSlowCalls = { [weak self] runs in
                 self?.assumeIsolated { $0.send(slowCalls: runs) }
             }
+            $0.fitness.report = { [weak self] error in
+                self?.assumeIsolated { $0.send(hostError: error) }
+            }
             $0.sendMessages = { [weak self] order in
                 self?.assumeIsolated {
                     if $0.hasGreeted { $0.send(.messages(order)) }
@@ -132,6 +135,10 @@ package actor RunnerServer: EventLoopActor {
     private func send(slowCalls runs: [RunID]) {
         guard hasGreeted, version >= 5, !runs.isEmpty else { return }
         send(.slowCalls(runs))
+    }
+
+    private func send(hostError error: String?) {
+        if hasGreeted, version >= 7 { send(.hostError(error)) }
     }
 
     // MARK: Connections
@@ -266,6 +273,7 @@ package actor RunnerServer: EventLoopActor {
             node.send(RunnerEvent.known(run.order).line)
             node.send(RunnerEvent.report(run.report).line)
         }
+        if let error = manager.assumeIsolated({ $0.fitness.error }) { send(hostError: error) }
         node.send(RunnerEvent.ready.line)
         send(slowCalls: manager.assumeIsolated { $0.slowCalls })
         for order in manager.assumeIsolated({ $0.messageOrders }) {

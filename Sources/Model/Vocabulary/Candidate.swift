@@ -12,6 +12,8 @@ package struct Candidate: Equatable, Sendable {
     package var isClockSkewed = false
     /// Whether the node reports that its runner, the process that runs tasks, is not responding.
     package var isRunnerUnresponsive = false
+    /// Whether the node reports that its host can start no tasks.
+    package var cannotStart = false
     /// The release of the node's time zone data; `nil` if not reported.
     package var zoneData: String?
     /// The time zones that jobs use but the node's host lacks.
@@ -54,6 +56,7 @@ package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
     case route(NodeName)
     case draining
     case runnerUnresponsive
+    case cannotStart
     /// The host lacks podman, or its rule allows no image.
     case containers
     /// The host rule allows no namespace of this Kubernetes cluster.
@@ -76,6 +79,7 @@ package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
         case .route(let name): Reasons.ineligibility.routeNamesOther(name)
         case .draining: Reasons.ineligibility.nodeDraining()
         case .runnerUnresponsive: Reasons.ineligibility.nodeRunnerSilent()
+        case .cannotStart: Reasons.ineligibility.nodeCannotStart()
         case .cluster(let name): Reasons.ineligibility.nodeLacksCluster(name)
         case .containers: Reasons.ineligibility.nodeRunsNoContainers()
         case .worker(let app, let build, let lastSeen):
@@ -185,6 +189,7 @@ package struct Eligibility: Equatable, Sendable {
         exclude { $0.isDraining ? .draining : nil }
         selected = eligible.filter { requirements.missingWorker(at: $0) == nil }.map(\.name)
         exclude { $0.isRunnerUnresponsive ? .runnerUnresponsive : nil }
+        exclude { $0.cannotStart ? .cannotStart : nil }
         if let zone = requirements.zone {
             exclude { $0.missingZones.contains(zone) ? .zone(zone) : nil }
         }

@@ -27,8 +27,8 @@ package struct DispatchMachine: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)
-        /// Whether the runner has room for its journal, without which it starts nothing.
-        case disk(isWritable: Bool)
+        /// Whether the host can start tasks, as the runner's last start or trial start has shown.
+        case host(canStart: Bool)
         /// Whether the runner process is too old to enforce this host's restrictions on tasks, and
         /// so is given no runs.
         case runner(isOutdated: Bool)
@@ -125,7 +125,7 @@ package struct DispatchMachine: Sendable {
     private var recovery = OutageRecovery()
     private var sticky = StickyJobFinder()
     private var isDraining = false
-    private(set) var isDiskWritable = true
+    private var canStart = true
     private(set) var isRunnerOutdated = false
     private(set) var isStopping = false
     package private(set) var session: SessionID?
@@ -168,7 +168,7 @@ package struct DispatchMachine: Sendable {
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
         case .trusted(let session, let until): return updateTrust(session, until: until, at: now)
         case .draining(let isDraining): self.isDraining = isDraining || isStopping
-        case .disk(let isWritable): isDiskWritable = isWritable
+        case .host(let canStart): self.canStart = canStart
         case .runner(let isOutdated): isRunnerOutdated = isOutdated
         case .stopping:
             isStopping = true
@@ -176,10 +176,6 @@ package struct DispatchMachine: Sendable {
         case .adopted(let orders): for order in orders { adopt(order) }
         case .slowCalls(let runs): recordSlow(runs)
         case .ended(let reports):
-            let unwritable = Reasons.endings.journalUnwritable.code
-            if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
-                isDiskWritable = false
-            }
             let ends = reports.compactMap { close($0, at: now) }.map(Action.finish)
             return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
         case .definitionsLoaded(let id, let found): return applyDefinitions(id, found, at: now)
@@ -266,7 +262,7 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    var acceptsRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
+    var acceptsRuns: Bool { !isDraining && canStart && !isRunnerOutdated }
 
     // MARK: The scheduler's actions
 

@@ -101,9 +101,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         handle(.draining(isDraining))
     }
 
-    /// Whether the disk is writable, which this node requires to claim runs.
-    var isDiskWritable: Bool { machine.isDiskWritable }
-
     var acceptsWorkerRuns: Bool { machine.workerCapacity > 0 }
     var takenSlots: Int { machine.takenSlots }
     var workerPlacement: WorkerPlacement { machine.scheduler.workerPlacement }

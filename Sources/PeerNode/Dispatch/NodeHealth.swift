@@ -18,6 +18,8 @@ final class NodeHealth: Sendable {
         var otherZoneData: String?
         /// Whether the runner, the process that executes this node's tasks, is not responding.
         var isRunnerUnresponsive = false
+        /// Why the host can start no tasks, as the runner reports it.
+        var hostError: String?
         /// The time since which the node cannot be sure that its store session is alive.
         var untrustedSince: MonotonicInstant?
         /// Whether members and workers were last told that this node has lost its session.
@@ -66,6 +68,7 @@ extension [Member] {
             candidate.isStale = conditions.isStale
             candidate.isClockSkewed = conditions.isClockSkewed
             candidate.isRunnerUnresponsive = conditions.isRunnerUnresponsive
+            candidate.cannotStart = conditions.hostError != nil
             candidate.clockOffset = .zero
             return candidate
         }

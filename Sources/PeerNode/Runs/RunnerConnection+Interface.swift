@@ -13,6 +13,8 @@ extension RunnerConnection {
         case reports([RunReport])
         /// These HTTP calls are waiting for slow servers.
         case slowCalls([RunID])
+        /// Why the host can start no tasks; `nil` if it can, or a runner has yet to say.
+        case hostError(String?)
         /// A run asks the node to send its messages.
         case messages(MessageOrder, of: RunOrder)
         /// A run has ended whose output is to be mailed.

@@ -490,6 +490,7 @@ package actor RunnerConnection: EventLoopActor {
     private func receive(_ event: RunnerEvent) {
         switch event {
         case .hello(let versions):
+            notify(.hostError(nil))
             isProtocolIncompatible = versions.common(with: runnerProtocolVersions) == nil
             version = versions.newest
             mismatch = isOfOlderRelease ? .olderRelease(canIsolateTenants: version >= 3) : nil
@@ -508,6 +509,7 @@ package actor RunnerConnection: EventLoopActor {
             reportLost(unreadable)
         case .unreadable(let runs): reportLost(runs)
         case .slowCalls(let runs): notify(.slowCalls(runs))
+        case .hostError(let error): notify(.hostError(error))
         case .ready: becomeReady()
         case .worked(let number, let answer): completeReport(number, answer)
         case .tried(let number, let attempt): completeDelivery(number, attempt)

@@ -14,6 +14,10 @@ package enum SpawnError: Error, Equatable, Sendable {
     /// A string contains a NUL byte, or an environment variable's name is invalid.
     case invalidString(String)
     case outOfProcesses
+    /// The limit of processes that applies to the child's own user is reached.
+    case userOutOfProcesses
+    /// A limit of the host leaves no room for another child; the text says which.
+    case hostLimit(String)
     case outOfDescriptors
     case userRefused(String, SystemError)
     case nicenessRefused(Int, SystemError)
@@ -48,7 +52,7 @@ extension SpawnError: CustomStringConvertible {
             """
         case .invalidString(let what):
             "\(what). Correct it: the kernel cannot pass such a string to a process"
-        case .outOfProcesses:
+        case .outOfProcesses, .userOutOfProcesses:
             """
             the process limit was reached (EAGAIN). Raise the task's processes limit, or the \
             node's TasksMax (systemd) or `ulimit -u`
@@ -66,7 +70,7 @@ extension SpawnError: CustomStringConvertible {
             "\(error). Remove that limit from the job"
         case .cgroupRefused(let path, let error):
             "\(error). Check who may write to \(path)"
-        case .forbidden(let sentence):
+        case .forbidden(let sentence), .hostLimit(let sentence):
             sentence
         case .system(let error):
             "\(error)"
@@ -75,13 +79,29 @@ extension SpawnError: CustomStringConvertible {
 }
 
 extension SpawnError {
+    /// Whether the host has run out of something, so that any other child might have failed too.
+    package var isShortageOfHost: Bool {
+        switch self {
+        case .outOfProcesses, .outOfDescriptors, .hostLimit: true
+        case .system(let error), .cgroupRefused(_, let error):
+            [EAGAIN, EMFILE, ENFILE, ENOMEM, ENOSPC].contains(error.code)
+        case .noSuchProgram, .notExecutable, .noSuchDirectory, .directoryRefused, .tooLarge,
+            .invalidString, .userOutOfProcesses, .userRefused, .nicenessRefused, .limitRefused,
+            .forbidden:
+            false
+        }
+    }
+
     /// Interprets the step and `errno` at which spawning `command` failed.
     init(_ result: clinux_spawn_result, command: ChildCommand) {
         let code = result.error
         func failure(_ work: String) -> SystemError { SystemError(code: code, while: work) }
         let (program, directory) = (command.program, command.directory ?? "")
         switch (clinux_spawn_step(rawValue: UInt32(result.step)), code) {
-        case (CLINUX_STEP_PROCESS, EAGAIN), (CLINUX_STEP_PROGRAM, EAGAIN): self = .outOfProcesses
+        case (CLINUX_STEP_PROCESS, EAGAIN): self = .outOfProcesses
+        case (CLINUX_STEP_PROGRAM, EAGAIN): self = .userOutOfProcesses
+        case (CLINUX_STEP_PROGRAM, ENOMEM) where command.limits.memory != nil:
+            self = .limitRefused(failure("load \(program) within its memory limit"))
         case (CLINUX_STEP_PROCESS, EMFILE), (CLINUX_STEP_PROCESS, ENFILE),
             (CLINUX_STEP_DESCRIPTORS, EMFILE):
             self = .outOfDescriptors

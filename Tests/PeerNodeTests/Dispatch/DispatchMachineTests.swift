@@ -375,16 +375,17 @@ import Vocabulary
         #expect(node.openCount == 1)
     }
 
-    @Test func `a node that cannot write its journal claims nothing until it can`() throws {
+    @Test func `a node that cannot start tasks claims nothing until it can`() throws {
         var node = Node { $0.retries.backoff = .seconds(60) }
         let id = try node.sentClaim()
         _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+        _ = node.at(60.3, .host(canStart: false))
         let ending = RunEnding(Reasons.endings.journalUnwritable("no space"))
         let actions = node.at(60.3, .ended([RunReport(grant(Self.a), .returned, nil, ending)]))
         let ends = actions.compactMap { if case .finish(let run) = $0 { run } else { nil } }
         #expect(ends.map { $0.completion(chance: 0.5).retryDelay } == [.zero])
         let whileFull = node.at(120.1, .scheduler(.deadlineReached)).filter(\.isDefine)
-        let afterwards = node.at(120.2, .disk(isWritable: true)).filter(\.isDefine)
+        let afterwards = node.at(120.2, .host(canStart: true)).filter(\.isDefine)
         #expect(whileFull.isEmpty && !afterwards.isEmpty)
     }
 

@@ -206,6 +206,10 @@ package final class CheckReasons: Catalogue {
         "check-see-container",
         "check that all containers are running, and read their logs"
     )
+    package let cannotStart = Sentence<String>(
+        "check-cannot-start",
+        "it takes no runs until it can start tasks again: {error}"
+    )
     package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not respond")
     package let runnerOutdated = PlainSentence(
         "check-runner-outdated",

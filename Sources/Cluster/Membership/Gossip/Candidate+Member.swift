@@ -10,6 +10,7 @@ extension Candidate {
         isStale = member.flags[.stale]
         isClockSkewed = member.flags[.clockSkewed]
         isRunnerUnresponsive = member.flags[.runnerUnresponsive]
+        cannotStart = member.flags[.cannotStart]
         zoneData = member.zoneData.nonEmpty
         missingZones = member.missingZones
         running = Int(member.load.running)

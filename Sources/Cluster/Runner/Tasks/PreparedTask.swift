@@ -62,6 +62,9 @@ struct PreparedTask: Sendable {
         _ folders: RunFolders,
         as start: StartingTask
     ) throws(SpawnError) -> Work {
+        if !inputs.order.isHTTPCall, let shortage = CgroupHeadroom.shortage() {
+            throw .hostLimit(shortage)
+        }
         switch inputs.order.spec.task {
         case .shell(let task):
             return .shell(try ShellStart(task, with: inputs, folders: folders, as: start))

@@ -56,6 +56,8 @@ enum TaskEvent: Sendable {
     case result(String, String)
     case retry(RetryAdvice)
     case ended(RunMachine.Ending)
+    /// Like ``ended(_:)``, for a request that reached no server, which may be this host's fault.
+    case unsent(RunMachine.Ending)
 
     /// A line of Rota's own for the run's log.
     static func note(_ text: String) -> Self {

@@ -53,16 +53,21 @@ package struct TaskHost: Sendable {
 }
 
 extension TaskHost {
+    /// Returns the rule in force, or throws ``SpawnError/forbidden(_:)`` if it is unreadable.
+    @discardableResult
+    func checkRule() throws(SpawnError) -> HostRule {
+        do throws(HostRuleError) {
+            return ruleCache.effectiveRule(try rules.current(), at: SystemClock.monotonic)
+        } catch {
+            throw .forbidden("the host's rule cannot be read: \(error)")
+        }
+    }
+
     /// The current rules and resources of this host for `tenant`.
     ///
     /// - Throws: ``SpawnError/forbidden(_:)`` if the rule is unreadable or excludes the tenant.
     func serving(_ tenant: String) throws(SpawnError) -> TenantHost {
-        let rule: HostRule
-        do throws(HostRuleError) {
-            rule = ruleCache.effectiveRule(try rules.current(), at: SystemClock.monotonic)
-        } catch {
-            throw .forbidden("the host's rule cannot be read: \(error)")
-        }
+        let rule = try checkRule()
         let own = rule.tenants[tenant] ?? HostRule.TenantRule()
         return TenantHost(
             tenant: tenant,

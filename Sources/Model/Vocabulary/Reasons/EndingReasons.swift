@@ -18,6 +18,10 @@ package final class EndingReasons: Catalogue {
         "journal-unwritable",
         "not started, because its node cannot write to its disk: {why}"
     )
+    package let hostCannotStart = Sentence<String>(
+        "host-cannot-start",
+        "not started, because its node cannot start tasks: {why}"
+    )
     package let startAwaits = Sentence<[String]>(
         "start-awaits-path",
         "its start is held up by {paths/ or }"

@@ -27,6 +27,7 @@ package final class IneligibilityReasons: Catalogue {
         "node-clock-off",
         "its clock is off[[ by {offset}]]"
     )
+    package let nodeCannotStart = PlainSentence("node-cannot-start", "it cannot start tasks")
     package let nodeRunnerSilent = PlainSentence(
         "node-runner-silent",
         "its runner is not responding"

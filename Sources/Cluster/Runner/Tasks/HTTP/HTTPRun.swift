@@ -19,6 +19,8 @@ final class HTTPRun: ProcesslessTask {
         var cancel: HTTPSending.Cancellation?
         /// Whether any request has been handed to the client.
         var hasSent = false
+        /// Whether a server has responded, if only with a redirect.
+        var hasResponse = false
         /// Whether the response is a redirect that will be followed.
         var isRedirected = false
         var status: Int?
@@ -159,7 +161,8 @@ extension HTTPRun {
         if let error {
             let next = state.withLock { $0.isEnding ? nil : $0.plan?.fallBack(after: error.kind) }
             guard let next else {
-                return finish(.failed(Self.reason(for: error, after: status)))
+                let isUnsent = error.kind.isBeforeSending && !state.withLock(\.hasResponse)
+                return finish(.failed(Self.reason(for: error, after: status)), isUnsent: isUnsent)
             }
             addNote("\(error). Nothing was sent; trying \(next)")
             return sendRequest()
@@ -191,7 +194,7 @@ extension HTTPRun {
         case .head(let status, let headers):
             let location = headers.first { $0.name == "location" }?.value
             let isRedirected = state.withLock { state in
-                (state.status, state.location) = (status, location)
+                (state.status, state.location, state.hasResponse) = (status, location, true)
                 state.isRedirected = state.plan?.isRedirected(status, location) == true
                 return state.isRedirected
             }
@@ -312,7 +315,7 @@ extension HTTPRun {
     }
 
     /// Ends the task, once.
-    private func finish(_ ending: RunMachine.Ending) {
+    private func finish(_ ending: RunMachine.Ending, isUnsent: Bool = false) {
         guard !state.withLock({ exchange(&$0.isOver, with: true) }) else { return }
         receive(.outputClosed)
         // Once the request is sent, the work may outlive it; only a callback confirms its end.
@@ -321,7 +324,7 @@ extension HTTPRun {
         {
             receive(.ended(.abandoned(why.text)))
         } else {
-            receive(.ended(ending))
+            receive(isUnsent ? .unsent(ending) : .ended(ending))
         }
     }
 }

@@ -65,7 +65,7 @@ final class MessageRun: RunningTask {
         request.wantsTable = true
         let query = try SQLRun(request, at: host, children: children) { [self] event in
             switch event {
-            case .output, .result, .retry: receive(event)
+            case .output, .result, .retry, .unsent: receive(event)
             case .outputClosed: break
             // `.judged` is an outcome that the task's own code decided; no failure means success.
             case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding):

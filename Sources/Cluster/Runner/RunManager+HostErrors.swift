@@ -1,0 +1,99 @@
+// Decides whether an error before a start belongs to the job or to the host.
+//
+// It is the host's if the host has run out of something, or if a trial start fails as well. The run
+// is then given back, and the node claims nothing until a trial start succeeds.
+
+internal import Platform
+internal import Vocabulary
+
+/// What the runner knows of its host's ability to start tasks.
+struct HostFitness {
+    /// A run that never began, and what it becomes if the host is not at fault.
+    typealias Suspect = (run: RunID, failure: RunMachine.Event)
+
+    let trial: TrialStart
+    /// Why the host can start no tasks; `nil` while it can.
+    var error: String?
+    /// The disks that the next trial writes to.
+    var doubtfulDisks: Set<TrialStart.Disk> = []
+    /// The runs that wait for the next trial.
+    var suspects: [Suspect] = []
+    var isTrying = false
+    var isRetryArmed = false
+    /// Tells the node of each change of ``error``.
+    var report: @Sendable (String?) -> Void = { _ in }
+}
+
+extension RunManager {
+    private static let trialInterval = Duration.seconds(1)
+
+    /// Returns once a trial start has shown whether this host can start tasks.
+    package func checkHost() async {
+        tryStart()
+        await poll(until: SystemClock.monotonic + .seconds(5), every: .milliseconds(1)) {
+            !fitness.isTrying
+        }
+    }
+
+    /// Ends a run that could not be started.
+    func failStart(of run: RunID, with error: SpawnError) {
+        guard !error.isShortageOfHost else { return giveBack(run, forHostError: "\(error)") }
+        if case .shell(let task)? = runs[run]?.order.spec.task, !task.effective.attached.isEmpty {
+            fitness.doubtfulDisks.insert(.runFolders)
+        }
+        judgeByTrial(run, otherwise: .startFailed("\(error)"))
+    }
+
+    /// Gives back a run that never began if a trial start fails, and otherwise passes it `failure`.
+    func judgeByTrial(_ run: RunID, otherwise failure: RunMachine.Event) {
+        fitness.suspects.append((run, failure))
+        tryStart()
+    }
+
+    /// Takes the node out of the race, and then gives `run` back.
+    func giveBack(_ run: RunID, forHostError error: String, as reason: Reason? = nil) {
+        record(hostError: error)
+        handle(.declined(reason ?? Reasons.endings.hostCannotStart(error)), for: run)
+    }
+
+    private func tryStart() {
+        guard !exchange(&fitness.isTrying, with: true) else { return }
+        let (trial, disks) = (fitness.trial, fitness.doubtfulDisks)
+        let suspects = exchange(&fitness.suspects, with: [])
+        do throws(SystemError) {
+            try BlockingCalls.start { [loop, weak self] in
+                let error = trial.failure(writingTo: disks)
+                loop.call { [weak self] in
+                    self?.assumeIsolated { $0.finishTrial(of: suspects, disks, error: error) }
+                }
+            }
+        } catch {
+            schedule { $0.finishTrial(of: suspects, disks, error: "\(error)") }
+        }
+    }
+
+    private func finishTrial(
+        of suspects: [HostFitness.Suspect],
+        _ disks: Set<TrialStart.Disk>,
+        error: String?
+    ) {
+        fitness.isTrying = false
+        // A disk that has failed since this trial began needs one of its own.
+        let isComplete = fitness.doubtfulDisks.isSubset(of: disks)
+        if error == nil, isComplete { fitness.doubtfulDisks = [] }
+        record(hostError: error ?? (isComplete ? nil : fitness.error))
+        for (run, failure) in suspects {
+            handle(error.map { .declined(Reasons.endings.hostCannotStart($0)) } ?? failure, for: run)
+        }
+        if !fitness.suspects.isEmpty { tryStart() }
+    }
+
+    private func record(hostError error: String?) {
+        if exchange(&fitness.error, with: error) != error { fitness.report(error) }
+        guard error != nil, !exchange(&fitness.isRetryArmed, with: true) else { return }
+        schedule(after: Self.trialInterval) { manager in
+            manager.fitness.isRetryArmed = false
+            manager.tryStart()
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// Whether this host can start tasks at all, whatever their jobs say.
+
+internal import Platform
+internal import Vocabulary
+
+/// Goes through the steps of a start that depend on the host alone; it may block.
+struct TrialStart: Sendable {
+    /// What a start may need besides a process; a trial includes it only while it is in doubt.
+    enum Disk: Sendable { case journal, runFolders }
+
+    /// No program can have this path, so the child ends just before it would load one.
+    private static let program = "/dev/null/trial"
+
+    let host: TaskHost
+    let folders: RunFolders
+    let dataFolder: String
+
+    /// Returns why the host can start no task that needs `disks`; `nil` if it can.
+    func failure(writingTo disks: Set<Disk>) -> String? {
+        if let shortage = CgroupHeadroom.shortage() { return shortage }
+        do {
+            try startProcess()
+            try host.checkRule()
+            if disks.contains(.journal) { try writeBesideJournal() }
+            if disks.contains(.runFolders) {
+                let file = TaskFile(name: "trial", text: String(repeating: "\n", count: 1 << 20))
+                folders.remove(try folders.make(with: [file], for: .own))
+            }
+            return nil
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    private func startProcess() throws(SpawnError) {
+        var command = ChildCommand(program: Self.program)
+        command.diesWithParentThread = true
+        do throws(SpawnError) {
+            _ = try command.start(named: "trial-\(Machine.processID)", under: host.cgroups)
+        } catch {
+            guard error == .noSuchProgram(Self.program) else { throw error }
+        }
+    }
+
+    /// Needs much more room than one run does, so that a node does not return to a full disk.
+    private func writeBesideJournal() throws(SystemError) {
+        let path = dataFolder + "/disk-probe"
+        defer { FileStore.discard(path) }
+        try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
+    }
+}

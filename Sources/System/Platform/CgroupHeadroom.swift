@@ -1,0 +1,58 @@
+// Whether the cgroups of this process leave room for another task.
+
+/// Reads the limits that a service manager or a container has put on this process.
+///
+/// Near such a limit a task can still be started, but then fails to fork or is killed.
+package enum CgroupHeadroom {
+    private static let spareProcesses: Int64 = 4
+    private static let spareBytes: Int64 = 16 << 20
+
+    /// Describes a limit that is all but reached; `nil` if there is none, or none can be read.
+    ///
+    /// `root` is put before the paths of `/proc` and `/sys`.
+    package static func shortage(below root: String = "") -> String? {
+        for line in FileStore.kernelText(root + "/proc/self/cgroup").split(separator: "\n") {
+            let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
+            // Version 2 has one tree, which has no name.
+            guard fields.count == 3, ["", "memory", "pids"].contains(fields[1]) else { continue }
+            let (tree, steps) = (root + "/sys/fs/cgroup/\(fields[1])", fields[2].split(separator: "/"))
+            for depth in (0...steps.count).reversed() {
+                let folder = ([Substring(tree)] + steps.prefix(depth)).joined(separator: "/")
+                let name = "/" + steps.prefix(depth).joined(separator: "/")
+                if fields[1] != "memory", let limit = reachedProcessLimit(in: folder) {
+                    return "the cgroup \(name) has reached its limit of \(limit) processes"
+                }
+                if fields[1] != "pids", let limit = reachedMemoryLimit(in: folder, isFirstVersion: !fields[1].isEmpty),
+                    number("SwapFree:", in: root + "/proc/meminfo") == 0
+                {
+                    return "the cgroup \(name) has reached its limit of \(limit >> 20) MiB of memory"
+                }
+            }
+        }
+        return nil
+    }
+
+    private static func reachedProcessLimit(in folder: String) -> Int64? {
+        guard let limit = number(in: folder + "/pids.max"),
+            let used = number(in: folder + "/pids.current")
+        else { return nil }
+        return limit - used < spareProcesses ? limit : nil
+    }
+
+    /// Counts only the memory that the kernel cannot take back without swap.
+    private static func reachedMemoryLimit(in folder: String, isFirstVersion: Bool) -> Int64? {
+        let file = isFirstVersion ? "/memory.limit_in_bytes" : "/memory.max"
+        // The first version shows a huge number for no limit.
+        guard let limit = number(in: folder + file), limit < 1 << 60 else { return nil }
+        let keys = isFirstVersion ? ["total_rss", "total_shmem"] : ["anon", "shmem"]
+        let used = keys.compactMap { number($0, in: folder + "/memory.stat") }.reduce(0, +)
+        return limit - used < min(spareBytes, limit / 16) ? limit : nil
+    }
+
+    /// The number in the kernel's file at `path`, or the one that follows `key` there.
+    private static func number(_ key: String? = nil, in path: String) -> Int64? {
+        let words = FileStore.kernelText(path).split(whereSeparator: \.isWhitespace)
+        guard let key else { return words.first.flatMap { Int64($0) } }
+        return words.drop { $0 != key }.dropFirst().first.flatMap { Int64($0) }
+    }
+}
