@@ -395,13 +395,13 @@ package struct WhyReport: Equatable, Sendable {
         if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt) {
             add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
-        // No setting and no backfill starts the job while that run goes on.
         if skip.reason == .overlap, facts.job.spec.overlap == .forbid,
             let run = facts.overlappingRun, run.state.isOpen, run.claimedAt <= facts.at
         {
-            return remedies.append(
-                .init(.look, "rota run kill \(run.id)", Reasons.remedies.endRun())
-            )
+            remedies.append(.init(.look, "rota run kill \(run.id)", Reasons.remedies.endRun()))
+            // No setting and no backfill helps while a run outlasts this many of the job's times.
+            let interval = facts.after.map(facts.at.duration(to:))
+            if let interval, run.claimedAt + interval * 10 < facts.now { return }
         }
         if let remedy = texts.remedy { remedies.append(remedy) }
         guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }

@@ -133,6 +133,7 @@ def jobs(api: API) -> None:
     api("POST /v1/jobs", {"name": "often", "spec": {"shell": "true", "schedule": "@hourly"}})
     api("POST /v1/jobs/{name}:rename", {"name": "hourly"}, name="often")
     api("POST /v1/import:crontab", {"text": "0 0 1 1 * true\n@reboot true\n", "prefix": "cron/"})
+    api("POST /v1/jobs/{name}:reopen", name="hourly")
     backfill = api("POST /v1/jobs/{name}:backfill", {"from": "2020-06-01T00:00:00Z", "to": "2021-06-01T00:00:00Z"}, name="a/yearly")["id"]
     api("GET /v1/backfills/{id}", id=backfill)
     api("POST /v1/backfills/{id}:cancel", id=backfill)

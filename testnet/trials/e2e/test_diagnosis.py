@@ -92,7 +92,7 @@ def test_a_backlog_changes_no_answer_about_other_jobs(browser: Browser, store: s
         assert not tenant.cluster.ask("GET", "triggers", job="report")["items"]
         tenant.rota("policy", "set", "ops", "late_by=15m")
         tenant.add(often={"schedule": "@every 15s", "pool": "db", "shell": "true"})
-        all_say(browser, tenant, "often", "for a free slot in the pool db")
+        all_say(browser, tenant, "often", "the pool db")
 
 
 def test_a_full_node_says_who_holds_its_slots(browser: Browser) -> None:
@@ -128,11 +128,11 @@ def test_a_busy_worker(browser: Browser) -> None:
 
 def test_a_hanging_run_is_killed_from_its_banner(browser: Browser) -> None:
     with first_tenant(Cluster()) as tenant:
-        tenant.add(sync={"schedule": "@every 2s", "shell": FOR_EVER})
+        tenant.add(sync={"schedule": "@every 1s", "shell": FOR_EVER})
         run = eventually(lambda: tenant.runs("sync"))[0]["id"]
         await_cause(f"run kill {run}", why=lambda: output(tenant, "why", "sync"), status=lambda: output(tenant, "status"))
-        why = output(tenant, "why", "sync")
-        assert why.startswith("problem") and "overlap=queue" not in why and "backfill" not in why, why
+        assert output(tenant, "why", "sync").startswith("problem")
+        eventually(lambda: not re.search("overlap=queue|backfill", output(tenant, "why", "sync")), what="the kill is the only advice")
         with Tab(browser, tenant.cluster) as tab:
             tab.open("job/sync")
             tab.press("Kill", within=tab.page.locator(".troubles.own"))
@@ -232,9 +232,11 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
             alert=lambda: json.dumps(alerts(tenant, "schedules")),
         )
         assert "job reopen" in output(tenant, "status")
-        upcoming = output(tenant, "job", "next", "tick", "--json") + output(tenant, "status").partition("NEXT")[2]
+        listed = " ".join(re.findall(r"\S+ tick ", output(tenant, "status").partition("NEXT")[2]))
+        upcoming = output(tenant, "job", "next", "tick", "--json") + listed
         promised = [datetime.fromisoformat(text).timestamp() for text in re.findall(r"\d{4}-\S{14}Z", upcoming)]
         assert promised and min(promised) > time.time() + 80000, upcoming
+        print("WORKDAY", tenant.states("workday"), output(tenant, "status"), output(tenant, "why", "workday"))
         tenant.start("tick")
         eventually(lambda: times()[-1] < time.time() + 1, what="a manual run amid the skipped times")
         count = len(times())

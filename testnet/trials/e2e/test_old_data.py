@@ -39,6 +39,9 @@ REWORDED = {
     r"(\d+ of \d+) parts have ended": r"\1 shards have ended",
     r"(\S+ ended as \w+), and this wants (\w+)": r"its upstream job \1, but this job requires \2",
     r"(attempt \d+) has (ended as .*)": r"\1 \2",
+    r"ping: this job raises no alert until its first ping has arrived(.*)": (
+        r"ping: this job has never been pinged, and is reported as overdue once its first ping is late\1"
+    ),
     r"(ping: .*); write ping\.uuid, as uuidgen prints it": r"\1; set ping.uuid to the output of uuidgen",
 }
 # The beginnings of the paths whose answers a restore brings back whole.
