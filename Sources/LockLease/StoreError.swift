@@ -6,6 +6,10 @@ package import Vocabulary
 package enum StoreError: Error, Equatable, Sendable {
     /// Certainly not applied; try again later.
     case unavailable(String)
+    /// Certainly not applied, because of a row that is locked or that the server rejects.
+    ///
+    /// Requests that need other rows may succeed.
+    case refused(String)
     /// May have been applied: send the same request id again.
     case unknown(String)
     case sessionLost
@@ -37,10 +41,21 @@ extension StoreError {
     /// failed.
     package var partlyApplied: Self {
         switch self {
-        case .unavailable(let why), .full(let why), .tooLarge(let why): .unknown(why)
+        case .unavailable(let why), .refused(let why), .full(let why), .tooLarge(let why): .unknown(why)
         case .unknown, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .corrupt, .incompatible, .ledgerChanged:
             self
+        }
+    }
+
+    /// Whether the store is working, but would refuse the same request again.
+    package var isCausedByContent: Bool {
+        switch self {
+        case .refused, .tooLarge, .corrupt: true
+        case .unknown, .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted,
+            .noSuchJob, .jobBusy, .historyRegressed, .anotherStore, .full, .incompatible,
+            .ledgerChanged:
+            false
         }
     }
 
@@ -74,7 +89,7 @@ extension StoreError: CustomStringConvertible {
     /// One sentence: what happened, with the value, and what to do.
     package var description: String {
         switch self {
-        case .unavailable(let why): "the store is unavailable (nothing was changed): \(why)"
+        case .unavailable(let why), .refused(let why): "the store is unavailable (nothing was changed): \(why)"
         case .unknown(let why): "the store's response was lost; send the same request again: \(why)"
         case .sessionLost: "this node's session in the store has expired or was closed"
         case .nodeNameInUse(let view):

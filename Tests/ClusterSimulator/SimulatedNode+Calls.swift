@@ -103,7 +103,7 @@ extension StoreError {
     /// Whether the store could not be reached, so that it may be another when it is back.
     var isConnectivityFailure: Bool {
         switch self {
-        case .unavailable, .unknown: true
+        case .unavailable, .refused, .unknown: true
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:

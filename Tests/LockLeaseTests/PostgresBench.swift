@@ -121,7 +121,10 @@ extension StoreError {
         if case .unknown = self { true } else { false }
     }
     var isUnavailable: Bool {
-        if case .unavailable = self { true } else { false }
+        switch self {
+        case .unavailable, .refused: true
+        default: false
+        }
     }
     var isIncompatible: Bool {
         if case .incompatible = self { true } else { false }

@@ -78,9 +78,9 @@ struct PostgresTimerBatchTests {
     private func execute(_ orders: [TimerOrder]) async -> [Outcome] {
         let tickets = server.store.waitingOrders.withLock { queue in orders.map { queue.add($0) } }
         var outcomes: [Outcome] = []
-        for (order, ticket) in zip(orders, tickets) {
+        for ticket in tickets {
             do {
-                outcomes.append(.success(try await server.store.execute(order, queuedAs: ticket)))
+                outcomes.append(.success(try await server.store.execute(queuedAs: ticket)))
             } catch { outcomes.append(.failure(error)) }
         }
         return outcomes
@@ -184,7 +184,7 @@ struct PostgresTimerBatchTests {
         try await set([0], of: "a", payload: String(repeating: "x", count: 100_000))
         for name in ["b", "c"] { try await set([0], of: name) }
         let claimed = await execute(try names.map { try claim($0) })
-        #expect(try commits(of: .running) == 3)
+        #expect(try commits(of: .running) == 2)
         _ = await execute(try claimed.map(ends))
         #expect(try commits(of: .done) == 2)
     }

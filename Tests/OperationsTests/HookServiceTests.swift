@@ -270,21 +270,6 @@ import Vocabulary
         #expect(entries?.first?.reason?.code == problem.reason.code)
     }
 
-    @Test func `has a commit that is too large divided between its requests`() async {
-        let batch = ["a", "b", "cde", "fg"].map { keys in
-            keys.map { TimerChange(.cancel, TimerKey(String($0))) }
-        }
-        let tooLarge = Problems.timers.hookBodyTooLarge(3, 2)
-        var commits: [String] = []
-        let results = await TimerBatcher.results(of: batch[...]) { changes throws(Problem) in
-            guard changes.count <= 2 else { throw tooLarge }
-            commits.append(changes.map(\.key.text).joined())
-            return []
-        }
-        #expect(commits == ["ab", "fg"])
-        #expect(results == [.success([]), .success([]), .failure(tooLarge), .success([])])
-    }
-
     @Test func `has a bounded log, which is removed with the job`() async throws {
         for number in 0..<60 { _ = await send(#"{"wrong":\#(number)}"#.utf8) }
         for _ in 0..<60 { _ = await send([], token: "a guess") }

@@ -6,6 +6,8 @@ internal import Vocabulary
 extension SchedulerMachine {
     /// How often a start that waits for a pause checks whether the pause was ended early.
     private static let pauseCheckInterval = Duration.seconds(2)
+    /// How long a job that the store has refused is left out of claims.
+    private static let refusalPause = Duration.seconds(2)
 
     // MARK: Making claims
 
@@ -508,6 +510,15 @@ extension SchedulerMachine {
             jobsToRefresh.append(item.job)
             hold(subject, for: settings.holdBack, at: now)
         }
+    }
+
+    /// Removes jobs that the store refuses from a request, and retries each without delaying others.
+    mutating func setAside(_ uids: [UID], from id: RequestID, at now: Moment) {
+        guard let request = pendingClaims.requests.first(where: { $0.id == id }) else { return }
+        let refused = pendingClaims.withdraw(Set(uids), from: id)
+        for (subject, _) in refused { hold(subject, for: Self.refusalPause, at: now) }
+        guard refused.count == request.items.count else { return }
+        outages.begin(.refused, at: request.sentAt.wall - settings.lateAfter)
     }
 
     /// Abandons a request, so that its jobs and triggers are evaluated again.

@@ -150,6 +150,8 @@ package enum SchedulerEvent: Equatable, Sendable {
     ///
     /// The caller must report this only once, before the claim reaches the store.
     case withdrawn(RequestID, [UID])
+    /// The store has refused these jobs of a claim, whose other outcomes follow.
+    case setAside(RequestID, [UID])
     /// Another node reports that all due runs of these job groups are claimed or skipped.
     case settled([VirtualShardProgressReport])
     /// A node has no slot for the runs that these notes cover, so the next may claim at once.

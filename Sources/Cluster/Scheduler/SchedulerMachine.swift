@@ -153,6 +153,7 @@ package struct SchedulerMachine: Sendable {
         case .claimRefused(let id): handleRefusal(id, at: now)
         case .claimUnknown(let id): handleUnknownOutcome(id, at: now)
         case .withdrawn(let id, let uids): withdraw(uids, from: id, at: now)
+        case .setAside(let id, let uids): setAside(uids, from: id, at: now)
         case .settled(let notes):
             settledShards.record(notes, upTo: now.wall + settings.noteLead)
         case .passed(let notes, let node): recordPasses(notes, by: node, at: now)

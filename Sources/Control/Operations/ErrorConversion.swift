@@ -20,15 +20,21 @@ package func convertingErrors<Answer>(
 }
 
 /// Runs the idempotent `commit`, up to five times while the store cannot report its outcome.
+func repeatingUnknownOutcome<Answer, Failure>(
+    if isRepeatable: Bool = true,
+    _ commit: () async throws(Failure) -> Answer
+) async throws(Failure) -> Answer {
+    for _ in 1..<5 where isRepeatable {
+        do { return try await commit() } catch {
+            guard case .unknown? = error as? StoreError else { throw error }
+        }
+    }
+    return try await commit()
+}
+
+/// Like ``repeatingUnknownOutcome(if:_:)``, and converts the errors to `Problem`.
 func retryingUnknownOutcome<Answer>(
     _ commit: () async throws -> Answer
 ) async throws(Problem) -> Answer {
-    try await convertingErrors {
-        for _ in 1..<5 {
-            do { return try await commit() } catch {
-                guard case .unknown? = error as? StoreError else { throw error }
-            }
-        }
-        return try await commit()
-    }
+    try await convertingErrors { try await repeatingUnknownOutcome(commit) }
 }

@@ -130,7 +130,7 @@ extension StoreError {
     /// Why the store could not be reached; `nil` for an error with which it responded.
     package var outageReason: String? {
         switch self {
-        case .unavailable(let why), .unknown(let why): why
+        case .unavailable(let why), .refused(let why), .unknown(let why): why
         default: nil
         }
     }

@@ -47,8 +47,7 @@ package actor Completions: EventLoopActor {
     fileprivate enum Lane: Hashable {
         case runs(CommitLane)
         case timers(UID)
-        /// A lane for one completion from a batch that the store rejected, so that it blocks no
-        /// others.
+        /// A lane for one completion that the store refuses, so that it blocks no others.
         case single(RunID)
     }
 
@@ -127,35 +126,53 @@ package actor Completions: EventLoopActor {
         }
     }
 
-    /// Sends the lane's batches until it is empty, retrying failures and splitting rejected ones.
+    /// Sends the lane's batches until it is empty, and retries those that fail.
     private func deliverAll(of lane: Lane) async {
         var failures = 0
         while let batch = nextBatch(of: lane) {
-            do throws(StoreError) {
-                if failures == 0 { firstAttempts[lane] = SystemClock.monotonic }
-                try await deliver(batch)
-            } catch  where error.isCausedByContent && lane == batch[0].lane {
-                for item in batch { enqueue(item, in: .single(item.completion.run)) }
-            } catch .tooLarge where !batch[0].completion.results.isEmpty {
-                log.warning("finish.results-dropped", ["run": batch[0].completion.run.text])
-                lanes[lane]?[0].dropResults()
-                continue
-            } catch {
-                if failures.isMultiple(of: 10) {
-                    log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
-                }
-                failures += 1
-                // After an outage, ends must come before claims: see `OutageRecovery`.
-                let longest = error.isCausedByContent ? 5_000 : 500
-                await Task.pause(for: .milliseconds(min(longest, 50 << min(failures, 7))))
-                if Task.isCancelled { return }
+            if failures == 0 { firstAttempts[lane] = SystemClock.monotonic }
+            let outcomes = await BatchSplit(batch).finish { part throws(StoreError) in
+                try await deliver(part)
+                return part.map { _ in () }
+            }
+            guard let error = requeue(batch, in: lane, after: outcomes) else {
+                (firstAttempts[lane], failures) = (nil, 0)
                 continue
             }
-            firstAttempts[lane] = nil
-            lanes[lane]?.removeFirst(batch.count)
-            failures = 0
+            if failures.isMultiple(of: 10) {
+                log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
+            }
+            failures += 1
+            // After an outage, ends must come before claims: see `OutageRecovery`.
+            let longest = error.isCausedByContent ? 5_000 : 500
+            await Task.pause(for: .milliseconds(min(longest, 50 << min(failures, 7))))
+            if Task.isCancelled { return }
         }
         lanes[lane] = nil
+    }
+
+    /// Replaces `batch` by its undelivered items, and returns the error that `lane` must wait for.
+    private func requeue(
+        _ batch: [Item],
+        in lane: Lane,
+        after outcomes: [Result<Void, StoreError>]
+    ) -> StoreError? {
+        var kept: [Item] = []
+        var lasting: StoreError?
+        for case (var item, .failure(let error)) in zip(batch, outcomes) {
+            if case .tooLarge = error, !item.completion.results.isEmpty {
+                log.warning("finish.results-dropped", ["run": item.completion.run.text])
+                item.dropResults()
+                kept.append(item)
+            } else if error.isCausedByContent, lane == item.lane {
+                enqueue(item, in: .single(item.completion.run))
+            } else {
+                kept.append(item)
+                lasting = error
+            }
+        }
+        lanes[lane]?.replaceSubrange(batch.indices, with: kept)
+        return lasting
     }
 
     /// Returns a lane's leading completions that share a session, or `nil` if the lane is empty.
@@ -210,19 +227,6 @@ package actor Completions: EventLoopActor {
             )
         case .noSuchRun:
             log.warning("run.unknown-to-store", ["run": run])
-        }
-    }
-}
-
-extension StoreError {
-    /// Whether the store is working, but would refuse the same request again.
-    fileprivate var isCausedByContent: Bool {
-        switch self {
-        case .tooLarge, .corrupt: true
-        case .unknown, .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted,
-            .noSuchJob, .jobBusy, .historyRegressed, .anotherStore, .full, .incompatible,
-            .ledgerChanged:
-            false
         }
     }
 }

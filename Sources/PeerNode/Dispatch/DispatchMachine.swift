@@ -47,6 +47,8 @@ package struct DispatchMachine: Sendable {
         case claimed(RequestID, [ClaimOutcome])
         /// A claim failed; with `isUnknown`, the store may still have committed it.
         case failed(RequestID, isUnknown: Bool)
+        /// The store has refused these jobs of a claim; `claimed` follows, for its other items.
+        case setAside(RequestID, [UID])
         case surveyed(JobSurvey)
         case timers(TimerEvent)
     }
@@ -193,6 +195,9 @@ package struct DispatchMachine: Sendable {
             return next + schedule(.claimed(id, outcomes), at: now)
         case .failed(let id, let isUnknown):
             return handleClaimFailure(id, isUnknown: isUnknown, at: now)
+        case .setAside(let id, let jobs):
+            recordUnconfirmed(requests[id]?.items.filter { jobs.contains($0.job) } ?? [])
+            return schedule(.setAside(id, jobs), at: now)
         }
         // The remaining events change only the number of free slots.
         return schedule(.slots(free: freeSlots), at: now)
@@ -225,8 +230,7 @@ package struct DispatchMachine: Sendable {
         at now: Moment
     ) -> [Action] {
         if isUnknown { requests[id]?.mayHaveCommitted = true }
-        if unconfirmedRuns.count > Self.unconfirmedLimit { unconfirmedRuns = [] }
-        unconfirmedRuns.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
+        recordUnconfirmed(requests[id]?.items ?? [])
         let lane = requests[id]?.lane ?? .plain
         var actions = dropWaiting(in: lane, at: now)
         // A claim that may have been committed is kept for the retry, which must have the same
@@ -238,7 +242,15 @@ package struct DispatchMachine: Sendable {
         return actions + schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
     }
 
+    private mutating func recordUnconfirmed(_ items: [ClaimItem]) {
+        if unconfirmedRuns.count > Self.unconfirmedLimit { unconfirmedRuns = [] }
+        unconfirmedRuns.formUnion(items.flatMap(\.runIDs))
+    }
+
     // MARK: Status
+
+    /// Whether an earlier attempt at a claim may have committed, so that it must be repeated whole.
+    func mayHaveCommitted(_ id: RequestID) -> Bool { requests[id]?.mayHaveCommitted == true }
 
     package func isTrusted(at now: MonotonicInstant) -> Bool {
         trustedUntil.map { now < $0 } ?? false

@@ -330,19 +330,56 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
 
     private func claim(_ id: RequestID, _ items: [ClaimItem], _ session: SessionID) async {
         do throws(StoreError) {
-            claimCounts.sent += 1
-            claimCounts.items += items.count
-            let outcomes = try await store.claimWithInputs(session, id: id, items: items)
-            for case .taken in outcomes { claimCounts.lost += 1 }
-            handle(.claimed(id, outcomes))
-            if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
-                notify(.triggered)
-            }
+            handle(.claimed(id, try await send(items, as: id, session)))
+        } catch  where error.isCausedByContent && !machine.mayHaveCommitted(id) {
+            await claimInParts(id, items, session, after: error)
         } catch {
             let event = error.mayHaveCommitted ? "claim.unknown" : "claim.refused"
             log.warning(event, ["request": id.text, "error": "\(error)"])
             handle(.failed(id, isUnknown: error.mayHaveCommitted))
         }
+    }
+
+    /// Claims what the store will take of a refused claim, and sets the other jobs aside.
+    private func claimInParts(
+        _ id: RequestID,
+        _ items: [ClaimItem],
+        _ session: SessionID,
+        after refusal: StoreError
+    ) async {
+        let byJob = Dictionary(grouping: items, by: \.job).sorted { $0.key < $1.key }
+        var split = BatchSplit<[ClaimItem], ArraySlice<ClaimOutcome>>(byJob.map(\.value))
+        split.record(.failure(refusal))
+        let results = await split.finish { part throws(StoreError) in
+            var outcomes = try await send(Array(part.joined()), as: .random, session)[...]
+            return part.map { items in
+                defer { outcomes = outcomes.dropFirst(items.count) }
+                return outcomes.prefix(items.count)
+            }
+        }
+        var answered: [UID: ArraySlice<ClaimOutcome>] = [:]
+        for (job, result) in zip(byJob.map(\.key), results) {
+            do { answered[job] = try result.get() } catch {
+                log.warning("claim.refused", ["job": job.text, "error": "\(error)"])
+            }
+        }
+        handle(.setAside(id, byJob.map(\.key).filter { answered[$0] == nil }))
+        handle(.claimed(id, items.compactMap { answered[$0.job]?.popFirst() }))
+    }
+
+    private func send(
+        _ items: [ClaimItem],
+        as id: RequestID,
+        _ session: SessionID
+    ) async throws(StoreError) -> [ClaimOutcome] {
+        claimCounts.sent += 1
+        claimCounts.items += items.count
+        let outcomes = try await store.claimWithInputs(session, id: id, items: items)
+        for case .taken in outcomes { claimCounts.lost += 1 }
+        if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
+            notify(.triggered)
+        }
+        return outcomes
     }
 }
 
@@ -351,7 +388,7 @@ extension StoreError {
     fileprivate var mayHaveCommitted: Bool {
         switch self {
         case .unknown: true
-        case .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob,
+        case .unavailable, .refused, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob,
             .jobBusy, .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:
             false

@@ -187,7 +187,7 @@ actor SessionManager: EventLoopActor {
     private static func isOver(_ error: StoreError) -> Bool {
         switch error {
         case .sessionLost, .nodeNameInUse: true
-        case .unavailable, .unknown, .conflict, .compacted, .noSuchJob, .jobBusy,
+        case .unavailable, .refused, .unknown, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:
             false

@@ -26,6 +26,7 @@ final class ConnectionState: Sendable {
     let settings: PostgresStoreSettings
     let connectionLimit: Int
     let pool: ConnectionPool
+    let stuckLock = StuckLock()
     private let state = Mutex(State())
 
     init(_ url: SchemaAddress, _ settings: PostgresStoreSettings) {

@@ -250,12 +250,15 @@ final class LaneClient {
         do { return try work() } catch { throw storeError(QueryFailure(error)) }
     }
 
-    func storeError(_ failure: QueryFailure) -> StoreError {
+    /// Converts `failure`; with `isSplit`, the caller tries the rest of its batch without a locked row.
+    func storeError(_ failure: QueryFailure, isSplit: Bool = false) -> StoreError {
         switch failure {
         case .conflict(let error):
-            .unavailable("gave up after repeated conflicts with other writers: \(error.message)")
-        case .blocked(let error): .unavailable(describeLockHolder() ?? error.message)
-        case .unavailable(let error), .store(let error): error
+            return .unavailable("gave up after repeated conflicts with other writers: \(error.message)")
+        case .blocked(let error):
+            let why = shared.stuckLock.recordTimeout(find: describeLockHolder) ?? error.message
+            return isSplit ? .refused(why) : .unavailable(why)
+        case .unavailable(let error), .store(let error): return error
         }
     }
 

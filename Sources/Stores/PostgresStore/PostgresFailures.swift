@@ -77,6 +77,7 @@ extension StoreError {
         case .readOnlyTransaction:
             self = .unavailable("\(address) is read-only: \(detail)")
         case _ where error.kind == .misconfigured: self = .incompatible("store: \(detail)")
+        case let code? where code.isAboutRows: self = .refused("\(address): \(detail)")
         default: self = .unavailable("\(address): \(detail)")
         }
     }

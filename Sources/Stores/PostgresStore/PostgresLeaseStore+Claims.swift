@@ -31,7 +31,8 @@ extension PostgresLeaseStore {
             counter: .liveSession(session),
             initial: .optimistic,
             items: items,
-            tenants: tenants
+            tenants: tenants,
+            isSplitIfRefused: true
         ) { model, now throws(StoreError) in
             try model.claim(session, id: id, items: items, at: now)
         }

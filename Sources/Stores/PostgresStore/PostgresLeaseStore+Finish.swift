@@ -24,7 +24,7 @@ extension PostgresLeaseStore {
         _ completions: [Completion],
         inFlowsOf tenants: Set<String>
     ) throws(StoreError) -> [FinishOutcome] {
-        let call = WriteCall(counter: .session(session), initial: .optimistic, tenants: tenants) {
+        let call = WriteCall(counter: .session(session), initial: .optimistic, tenants: tenants, isSplitIfRefused: true) {
             $0.finish(session, completions: completions, at: $1)
         }
         return try write(call, until: client.deadline()) {

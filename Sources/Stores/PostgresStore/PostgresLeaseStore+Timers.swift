@@ -26,7 +26,7 @@ extension PostgresLeaseStore {
                     return try await lane.execute(part, posting: writes)
                 }
                 let ticket = lane.waitingOrders.withLock { $0.add(part) }
-                return try await lane.execute(part, queuedAs: ticket)
+                return try await lane.execute(queuedAs: ticket)
             }
         }
     }
@@ -55,34 +55,23 @@ extension PostgresLeaseStore {
         return summary
     }
 
-    /// Executes `order` together with the orders waiting behind it, unless an earlier one has.
+    /// Executes a queued order together with those behind it, unless an earlier one has.
     ///
-    /// If a shared transaction fails without committing, each of its orders is tried alone, so that
-    /// one job's trouble fails no other.
-    func execute(
-        _ order: TimerOrder,
-        queuedAs ticket: TimerOrderQueue.Ticket
-    ) throws(StoreError) -> TimerOutcome {
+    /// A shared transaction that is refused is split, so that one job's trouble fails no other.
+    func execute(queuedAs ticket: TimerOrderQueue.Ticket) throws(StoreError) -> TimerOutcome {
         let (tenants, large) = (limitedTimers, jobsWithLargeTimers)
         let batch = waitingOrders.withLock { queue in
             queue.takeBatch(with: ticket) {
                 tenants[$0] == tenants[$1] && !large.contains($0) && !large.contains($1)
             }
         }
-        if batch.count > 1 {
-            do throws(StoreError) {
-                let outcomes = try execute(batch.map(\.order), until: client.deadline())
-                waitingOrders.withLock { $0.settle(batch, as: outcomes.map { .success($0) }) }
-            } catch {
-                if case .unknown = error {
-                    waitingOrders.withLock {
-                        $0.settle(batch, as: batch.map { _ in .failure(error) })
-                    }
-                }
-            }
+        var split = BatchSplit<TimerOrder, TimerOutcome>(batch.map(\.order))
+        while let part = split.next {
+            split.record(Result { () throws(StoreError) in try execute(part, until: client.deadline()) })
         }
+        waitingOrders.withLock { $0.settle(batch, as: split.outcomes) }
         guard let result = waitingOrders.withLock({ $0.takeResult(of: ticket) }) else {
-            return try execute(order, posting: [])
+            preconditionFailure("a lane settles each batch before it takes the next")
         }
         return try result.get()
     }
@@ -108,6 +97,7 @@ extension PostgresLeaseStore {
             try orders.map { order throws(StoreError) in try model.execute(order, at: now) }
         }
         call.isBatch = orders.count > 1
+        call.isSplitIfRefused = writes.isEmpty
         switch first.action {
         // Take the tenant's lock up front if the job needed it last time, which saves a retry.
         case .claim, .finish: call.tenants = limitedTimers[first.job].map { [$0] } ?? []

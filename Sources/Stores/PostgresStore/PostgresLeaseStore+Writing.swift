@@ -16,6 +16,8 @@ struct WriteCall<Output> {
     var tenants: Set<String> = []
     /// Whether the call combines several callers' orders, and so must not lock several tenants.
     var isBatch = false
+    /// Whether the caller sets aside what the store refuses, so that it need not wait for a lock.
+    var isSplitIfRefused = false
     /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
     /// Applies the call to the model of a slice, the in-memory copy of the rows that it read.
@@ -74,7 +76,7 @@ extension PostgresLeaseStore {
         while true {
             do {
                 try client.prepare(until: deadline)
-                client.afterBegin = flowLocks(of: locked)
+                client.afterBegin = flowLocks(of: locked) + (lockMode == .locking ? lockTimeout(for: call) : [])
                 var slice = try load(lockMode)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice) }
                 var decision = try Decision(call, slice)
@@ -95,7 +97,7 @@ extension PostgresLeaseStore {
                 if !failure.needsNoRollback { client.rollBack() }
                 guard case .conflict = failure, attempt < Self.attemptLimit,
                     ContinuousClock.now < deadline
-                else { throw client.storeError(failure) }
+                else { throw client.storeError(failure, isSplit: call.isSplitIfRefused) }
                 if lockMode == .locking { client.pause(Int64.random(in: 1...(2 << attempt))) }
                 attempt += 1
                 lockMode = .locking
@@ -104,6 +106,12 @@ extension PostgresLeaseStore {
     }
 
     private static let attemptLimit = 6
+
+    /// The statement that keeps `call` from waiting for a lock, while somebody is sitting on one.
+    private func lockTimeout<Answer>(for call: WriteCall<Answer>) -> [Step] {
+        guard call.isSplitIfRefused, client.shared.stuckLock.isLikely else { return [] }
+        return [.setLocal("lock_timeout", to: StuckLock.timeout)]
+    }
 
     /// Runs a call on cached job state in one round trip, or returns `nil` with nothing changed.
     ///
@@ -123,7 +131,7 @@ extension PostgresLeaseStore {
             client.rollBack()
             cache.forget(slice)
             let failure = QueryFailure(error)
-            guard case .conflict = failure else { throw client.storeError(failure) }
+            guard case .conflict = failure else { throw client.storeError(failure, isSplit: call.isSplitIfRefused) }
             return nil
         }
     }
@@ -170,7 +178,7 @@ extension PostgresLeaseStore {
             steps.insert(Self.deleteRequests(before: oldest, limit: 1_000), at: 0)
         }
         cache.forget(slice)
-        let results = try client.commit(steps)
+        let results = try client.commit(lockTimeout(for: call) + steps)
         if decision.delta.batches.isEmpty {
             cache.remember(decision.delta.cursors.put.map(\.value), slice)
         }

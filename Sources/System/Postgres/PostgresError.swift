@@ -76,6 +76,9 @@ package struct SQLState: Hashable, Sendable {
         self.text = text
     }
 
+    /// Whether the class is a data exception, a constraint, a size limit or a trigger's error.
+    package var isAboutRows: Bool { ["22", "23", "54", "P0"].contains(text.prefix(2)) }
+
     package static let divisionByZero = Self("22012")
     package static let notNullViolation = Self("23502")
     package static let uniqueViolation = Self("23505")

@@ -80,7 +80,7 @@ final class TimerBatcher: OperationService {
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
         let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
-        guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
+        guard writes.isEmpty else { return try await commit([changes], key, posting: writes)[0].get() }
         let result: Result = await withCheckedContinuation { continuation in
             let batch = nextBatch(of: key) { $0.add(changes, for: continuation) }
             // Use a separate task, so that one caller's cancellation cannot abort the shared
@@ -93,35 +93,12 @@ final class TimerBatcher: OperationService {
     private func sendAll(_ key: QueueKey, from first: Queue.Batch) async {
         var next: Queue.Batch? = first
         while let batch = next {
-            let results = await Self.results(of: batch.requests.map { $0.changes }[...]) {
-                changes throws(Problem) in try await commit(changes, key, posting: [])
-            }
+            let results = await commit(batch.requests.map { $0.changes }, key, posting: [])
             for (request, result) in zip(batch.requests, results) {
                 request.waiter.resume(returning: result)
             }
             next = nextBatch(of: key) { $0.finish(batch) }
         }
-    }
-
-    /// Commits `batch`; if it is too large, it is divided between requests, and never within one.
-    static func results(
-        of batch: ArraySlice<[TimerChange]>,
-        commit: ([TimerChange]) async throws(Problem) -> [TimerResponse]
-    ) async -> [Result] {
-        do throws(Problem) {
-            var responses = try await commit(Array(batch.joined()))[...]
-            return batch.map { changes in
-                defer { responses = responses.dropFirst(changes.count) }
-                return .success(Array(responses.prefix(changes.count)))
-            }
-        } catch {
-            guard error.kind == .tooLarge, batch.count > 1 else {
-                return Array(repeating: .failure(error), count: batch.count)
-            }
-        }
-        let first = await results(of: batch.prefix(batch.count / 2), commit: commit)
-        let second = await results(of: batch.dropFirst(batch.count / 2), commit: commit)
-        return first + second
     }
 
     private func nextBatch(of key: QueueKey, after change: (inout Queue) -> Void) -> Queue.Batch? {
@@ -139,24 +116,36 @@ final class TimerBatcher: OperationService {
         }
     }
 
+    /// Commits `requests`; if the store refuses them, they are divided, but never within one.
     private func commit(
-        _ changes: [TimerChange],
+        _ requests: [[TimerChange]],
         _ key: QueueKey,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerResponse] {
-        let capacity = try await capacity(of: key.tenant) ?? .max
-        let order = TimerOrder(
-            .change(changes, revision: key.revision, capacity: capacity),
-            of: key.job
-        )
-        let outcome =
+    ) async -> [Result] {
+        var capacity: Int
+        do { capacity = try await self.capacity(of: key.tenant) ?? .max } catch {
+            return requests.map { _ in .failure(error) }
+        }
+        let outcomes = await BatchSplit(requests).finish { part throws(StoreError) in
+            let changes = Array(part.joined())
+            let order = TimerOrder(
+                .change(changes, revision: key.revision, capacity: capacity),
+                of: key.job
+            )
             // A sender that is told to try again cannot always be recognized when it does.
-            changes.allSatisfy(\.isDelivery)
-            ? try await retryingUnknownOutcome { try await store.timers(order, posting: writes) }
-            : try await withStore { try await $0.timers(order, posting: writes) }
-        capacities.withLock { $0[key.tenant]?.count? -= outcome.added }
-        if let hint = TimerHint(outcome.dueSoon, of: key.job) { await fleet.announce(hint) }
-        return outcome.responses
+            let outcome = try await repeatingUnknownOutcome(if: changes.allSatisfy(\.isDelivery)) {
+                () throws(StoreError) in try await store.timers(order, posting: writes)
+            }
+            capacity -= outcome.added
+            capacities.withLock { $0[key.tenant]?.count? -= outcome.added }
+            if let hint = TimerHint(outcome.dueSoon, of: key.job) { await fleet.announce(hint) }
+            var responses = outcome.responses[...]
+            return part.map { changes in
+                defer { responses = responses.dropFirst(changes.count) }
+                return Array(responses.prefix(changes.count))
+            }
+        }
+        return outcomes.map { $0.mapError(Problem.init) }
     }
 
     /// The remaining timer quota of `tenant`; other members' additions show up a second later.
