@@ -242,6 +242,8 @@ package struct PrunedLogs: Equatable, Sendable {
     package var count = 0
     /// The number of logs removed only because the sink was over its size limit.
     package var overLimit = 0
+    /// The job whose open logs keep the sink well over that limit, if any do.
+    package var offender: UID?
 
     package init() {}
 }

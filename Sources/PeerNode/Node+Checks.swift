@@ -31,7 +31,7 @@ extension NodeContext {
             ? .ok(.session, "the node has a session in the store and can claim runs")
             : .fail(.session, reasons.noSession(), fix: "journalctl -u rota-node")
         return [session, await checkRunner(), checkCgroups()] + checkHostRule() + checkTraces()
-            + checkLogLimit() + checkLogStore() + checkKeyFile()
+            + (await checkLogOffender()) + checkLogLimit() + checkLogStore() + checkKeyFile()
             + (await PodController(self).checkResults())
     }
 
@@ -53,6 +53,13 @@ extension NodeContext {
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = reasons.logStoreFails(String(decoding: bytes, as: UTF8.self))
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
+    }
+
+    private func checkLogOffender() async -> [CheckResult] {
+        guard let uid = text(at: settings.path(of: .logOffender)) else { return [] }
+        let key = await ifAvailable { try await replica.object(uid: UID(uid)) }?.key
+        let reason = reasons.logLimitExceeded(key?.name ?? uid, key?.tenant)
+        return [.fail(.settings, reason, fix: reasons.raiseLogLimit())]
     }
 
     /// Warns for one day after `log-limit` has removed logs.

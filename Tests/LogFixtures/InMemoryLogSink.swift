@@ -119,22 +119,53 @@ package actor InMemoryLogSink: LogSink {
         }
         tenants.merge(policy.tenants) { $1 }
         var pruned = PrunedLogs()
-        while logs.values.reduce(0, { $0 + $1.layout.kept }) > policy.totalBytes,
-            let run = oldestOfLargestTenant
-        {
+        let shares = shares(of: policy.totalBytes)
+        while total > policy.totalBytes, let run = nextToRemove(beyond: shares) {
             remove(run)
             pruned.overLimit += 1
+        }
+        if total - policy.totalBytes > policy.totalBytes / 10 {
+            pruned.offender = shares.jobs.map { (bytes(of: [$0]) - $1, $0) }.max(by: <)?.1
         }
         pruned.count = before - logs.count
         return pruned
     }
 
-    private var oldestOfLargestTenant: RunID? {
-        var bytes: [String?: Int64] = [:]
-        for log in logs.values { bytes[tenants[log.job], default: 0] += log.layout.kept }
+    private typealias Shares = (tenant: Int64, jobs: [UID: Int64])
+
+    private var total: Int64 { logs.values.reduce(0) { $0 + $1.layout.kept } }
+
+    private var jobsByTenant: [String?: [UID]] {
+        Dictionary(grouping: Set(logs.values.map(\.job))) { tenants[$0] }
+    }
+
+    private func bytes(of jobs: [UID]) -> Int64 {
+        logs.values.filter { jobs.contains($0.job) }.reduce(0) { $0 + $1.layout.kept }
+    }
+
+    private func shares(of limit: Int64) -> Shares {
+        let tenant = FairShare.level(of: limit, among: jobsByTenant.values.map(bytes))
+        var shares: [UID: Int64] = [:]
+        for jobs in jobsByTenant.values {
+            let share = FairShare.level(of: tenant, among: jobs.map { bytes(of: [$0]) })
+            for job in jobs { shares[job] = share }
+        }
+        return (tenant, shares)
+    }
+
+    /// The oldest closed log of the largest job of the largest tenant, both beyond their shares.
+    private func nextToRemove(beyond shares: Shares) -> RunID? {
         let closed = logs.filter { $0.value.closedAt != nil }.sorted(by: Self.closedEarlier)
-        let most = closed.compactMap { bytes[tenants[$0.value.job]] }.max()
-        return closed.first { bytes[tenants[$0.value.job]] == most }?.key
+        let firsts = jobsByTenant.values.compactMap { jobs -> (run: RunID, bytes: Int64)? in
+            let over = closed.filter {
+                jobs.contains($1.job) && bytes(of: [$1.job]) > shares.jobs[$1.job] ?? 0
+            }
+            let most = over.map { bytes(of: [$1.job]) }.max()
+            guard bytes(of: jobs) > shares.tenant else { return nil }
+            return over.first { bytes(of: [$1.job]) == most }.map { ($0.key, bytes(of: jobs)) }
+        }
+        let largest = firsts.filter { $0.bytes == firsts.map(\.bytes).max() }.map(\.run)
+        return closed.map(\.key).first(where: largest.contains)
     }
 
     /// Removes one job's logs that exceed the age or count limit; `runs` must be newest first.

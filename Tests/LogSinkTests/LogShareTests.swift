@@ -35,3 +35,26 @@ extension LogSinkConformance {
         #expect(try await sink.present(runs) == [1, 7])
     }
 }
+
+extension LogSinkConformance {
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `no job loses a log for one that is beyond its share`(
+        _ backEnd: BackEnd,
+        isRunning: Bool
+    ) async throws {
+        let clock = TestClock()
+        let sink = try backEnd.make(in: folder, clock: clock)
+        let logs = [("bank", "tick", 9), ("shop", "tock", 9), ("shop", "chatty", 899)]
+        let runs = logs.indices.map { RunID("01RUN\($0)") }
+        var policy = LogRetention(age: .seconds(3_600), runsPerJob: 9, totalBytes: 300, now: clock.now)
+        for (run, (tenant, job, length)) in zip(runs, logs) {
+            policy.tenants[UID(job)] = tenant
+            try await sink.open(run, job: UID(job), keep: .of(bytes: 10_000))
+            _ = try await sink.append([.out(String(repeating: "z", count: length))], to: run)
+            if job != "chatty" || !isRunning { try await sink.close(run) }
+            clock.advance(by: .seconds(1))
+        }
+        #expect(try await sink.prune(policy).offender == (isRunning ? UID("chatty") : nil))
+        #expect(try await sink.present(runs) == (isRunning ? [0, 1, 2] : [0, 1]))
+    }
+}

@@ -18,7 +18,7 @@ struct PostgresLogUpkeepTests {
         _ = try await PostgresLogReader(url: url).lengths(of: [RunID("none")])
         try execute(
             """
-            DROP TABLE log_entry, log_job, log_share, log_upkeep, log_failure;
+            DROP TABLE log_entry, log_job, log_share, log_upkeep, log_failure, log_use;
             DROP FUNCTION mark_removed_logs CASCADE;
             INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at, closed_at, kept)
             SELECT 1000 + n, n % 12, 99, 60, 1e9, n, n, 10 FROM generate_series(1, 720) AS n;
@@ -50,6 +50,12 @@ struct PostgresLogUpkeepTests {
         #expect(try await sink.prune(limit(6_000)).overLimit == 96)
         let last = try await sink.lengths(of: [RunID("1120"), RunID("1121")])
         #expect(Array(last.keys) == [RunID("1121")])
+    }
+
+    @Test func `the jobs' sizes are counted again after an earlier release has pruned`() async throws {
+        #expect(try await sink.prune(limit(7_200)).count == 0)
+        try execute("DELETE FROM log_use WHERE job <> '0'; COMMIT")
+        #expect(try await sink.prune(limit(6_000)).overLimit == 120)
     }
 
     @Test(arguments: [

@@ -1392,6 +1392,7 @@ export default {
   'check-entries-unreadable': '它无法解码存储中的 {count} 条记录，已将其视为不存在',
   'check-replace-entries': '如正在升级，请先完成升级；再替换或删除其日志中 ledger.unreadable 列出的键',
   'check-log-limit-reached': 'log-limit 删除了任务本应保留的日志，最近一次在 {at}',
+  'check-log-limit-exceeded': '任务 {job}[[（租户 {tenant}）]]运行期间，日志总量超过了 log-limit',
   'check-raise-log-limit': '请调高该节点的 log-limit，或调低任务的 keep.runs 或 keep.log',
   'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',
   'check-unserved': '{path}：有针对 {tenant} 的行，却不为它服务',

@@ -343,6 +343,12 @@ package actor RunnerServer: EventLoopActor {
         do {
             let pruned = try await manager.pruneLogs(policy)
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
+            let marker = settings.path(of: .logOffender)
+            if let job = pruned.offender {
+                try FileStore.rewrite(marker, with: Array(job.text.utf8))
+            } else {
+                try FileStore.remove(marker)
+            }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
             try FileStore.rewrite(settings.path(of: .logLimit), with: Array("\(policy.now)".utf8))

@@ -145,6 +145,8 @@ package enum RunnerFile: String {
     case logFailure = "log-failure"
     /// The time at which `log-limit` last removed logs.
     case logLimit = "log-limit-reached"
+    /// Holds the uid of the job whose open logs keep all logs over their limit, while any do.
+    case logOffender = "log-offender"
     /// A marker that exists while an outdated runner waits to become idle.
     case outdated
     /// The task settings of the most recently started node.

@@ -123,32 +123,35 @@ enum PostgresLogInventory {
         ) AS expired LIMIT \(ExpiredLog.step)
         """
 
-    /// Selects closed logs to remove to get within `$1` bytes, the largest tenant's oldest first.
-    ///
-    /// It examines at most 1,000 entries of the 100 largest tenants. The result ends early if an
-    /// entry that was not examined might have to go next, so repeat it until it selects nothing.
-    static let logsOverLimit = """
-        WITH total AS (SELECT sum(bytes) - $1 AS excess FROM log_share), largest AS (
-            SELECT tenant, bytes FROM log_share WHERE (TABLE total) > 0
-                AND (SELECT min(closed_at) FROM log_entry WHERE tenant = log_share.tenant) NOTNULL
-            ORDER BY bytes DESC LIMIT \(ExpiredLog.step)
-        ), affected AS (
-            SELECT *, least(\(ExpiredLog.step), 1000 / count(*) OVER ()) AS portion FROM largest
-            WHERE bytes > (SELECT max(bytes) FROM largest) - (TABLE total)
-        ), ranked AS (
-            SELECT oldest.*, bytes + kept - sum(kept) OVER own AS depth,
-                row_number() OVER own = portion AS is_last
-            FROM affected, LATERAL (
-                SELECT * FROM log_entry WHERE tenant = affected.tenant AND closed_at IS NOT NULL
-                ORDER BY closed_at, run LIMIT portion) AS oldest
-            WINDOW own AS (PARTITION BY affected.tenant ORDER BY closed_at, run)
-        )
-        SELECT id, job, kept, false FROM (
-            SELECT *, sum(kept) OVER (ORDER BY depth DESC, closed_at, run) - kept AS freed
-            FROM ranked
-        ) AS summed WHERE freed < (TABLE total)
-            AND depth >= (SELECT coalesce(max(depth), 0) FROM ranked WHERE is_last)
-        ORDER BY depth DESC, closed_at, run LIMIT \(ExpiredLog.step)
+    // MARK: Sharing the size limit
+
+    /// The bytes of each job, which earlier releases neither read nor keep up to date.
+    static let useTable = """
+        log_use(job text COLLATE "C", tenant text COLLATE "C", bytes bigint NOT NULL,
+            PRIMARY KEY(job, tenant)) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02)
+        """
+
+    /// Whether the logs take more than `$1` bytes, and if so whether ``useTable`` is outdated.
+    static let isOverLimit = """
+        SELECT total > $1,
+            CASE WHEN total > $1 THEN total IS DISTINCT FROM (SELECT sum(bytes) FROM log_use) END
+        FROM (SELECT sum(bytes) AS total FROM log_share) AS summed
+        """
+
+    /// Fills ``useTable`` again, after an earlier release has changed the inventory.
+    static let recount = [
+        lock, "DELETE FROM log_use",
+        "INSERT INTO log_use SELECT job, tenant, sum(kept) FROM log_entry GROUP BY job, tenant",
+    ]
+
+    /// Each job's tenant and bytes; its entries may be from before the tenant was known.
+    static let uses = "SELECT job, max(tenant), sum(bytes)::int8 FROM log_use GROUP BY job"
+
+    /// The oldest closed logs of each of the jobs `$1`.
+    static let oldestLogs = """
+        SELECT id, run, job, kept, closed_at FROM unnest($1::text[]) AS wanted(name), LATERAL (
+            SELECT * FROM log_entry WHERE job = wanted.name COLLATE "C" AND closed_at IS NOT NULL
+            ORDER BY closed_at, run LIMIT \(LogShares.logsPerJob)) AS oldest
         """
 
     // MARK: Changing
@@ -181,6 +184,10 @@ enum PostgresLogInventory {
         ), shared AS (
             INSERT INTO log_share SELECT tenant, sum(sign * kept) FROM changes GROUP BY tenant
             ON CONFLICT(tenant) DO UPDATE SET bytes = log_share.bytes + excluded.bytes
+        ), used AS (
+            INSERT INTO log_use SELECT job, tenant, sum(sign * kept) FROM changes
+            GROUP BY job, tenant
+            ON CONFLICT(job, tenant) DO UPDATE SET bytes = log_use.bytes + excluded.bytes
         )
         INSERT INTO log_job
         SELECT job, sum(sign), sum(sign * has_failed::int4) FROM changes GROUP BY job
@@ -207,6 +214,7 @@ enum PostgresLogInventory {
         ), unused AS (
             DELETE FROM log_job WHERE job = ANY(ARRAY(SELECT job FROM keeping WHERE logs = 0))
             RETURNING job
+        ), uncounted AS (DELETE FROM log_use WHERE job = ANY(ARRAY(TABLE unused))
         ), forgotten AS (
             DELETE FROM log_tenant WHERE job = ANY(ARRAY(TABLE unused) COLLATE "default")
         )

@@ -61,9 +61,19 @@ actor PostgresLogUpkeep {
         try await countOpenLogs(in: round)
         try await countNewLogs(after: settled, in: round)
         try await audit(after: audited, in: round)
-        let expired = try await removeAll(Inventory.expiredLogs, round.now, in: round)
-        let limit = Parameter.integer(policy.totalBytes)
-        pruned.overLimit = try await removeAll(Inventory.logsOverLimit, limit, in: round)
+        var expired = 0
+        while round.hasTime, case let logs = try find(Inventory.expiredLogs, [round.now]), !logs.isEmpty {
+            expired += try await remove(logs, in: round)
+        }
+        var shares = LogShares(try uses(ifOver: policy.totalBytes), limit: policy.totalBytes)
+        while round.hasTime, !shares.nextJobs.isEmpty {
+            let logs = shares.choose(among: try oldestLogs(of: shares.nextJobs))
+            pruned.overLimit += try await remove(
+                logs.map { Log(id: $0.id.number, job: $0.job, bytes: $0.bytes, isRecent: false) },
+                in: round
+            )
+        }
+        if round.hasTime { pruned.offender = shares.offender }
         pruned.count = expired + pruned.overLimit
         return pruned
     }
@@ -104,23 +114,41 @@ actor PostgresLogUpkeep {
         try await reconcile(logs, after: progress, in: round)
     }
 
-    /// Removes logs until `query` finds none, and returns their number.
-    private func removeAll(
-        _ query: String,
-        _ value: Parameter,
-        in round: Round
-    ) async throws(LogError) -> Int {
-        var removed = 0
-        while round.hasTime {
-            var logs: [Log] = []
+    /// The space that each job takes; none while all together take at most `limit`.
+    private func uses(ifOver limit: Int64) throws(LogError) -> [LogShares.Use] {
+        let state = try send([.once(Inventory.isOverLimit, [.integer(limit)])])[0].first
+        guard state?.flag(0) == true else { return [] }
+        let recount = state?.flag(1) == true ? Inventory.recount : []
+        let rows = try send((recount + [Inventory.uses]).map { .once($0) })[recount.count]
+        return rows.map { row in
+            // These columns are never null, and neither are those of the other queries.
+            .init(job: row.text(0) ?? "", tenant: row.text(1) ?? "", bytes: row.integer(2) ?? 0)
+        }
+    }
+
+    private func oldestLogs(of jobs: [String]) throws(LogError) -> [LogShares.Log] {
+        try send([.once(Inventory.oldestLogs, [.texts(jobs)])])[0].map { row in
+            LogShares.Log(
+                id: ExpiredLog(number: row.integer(0) ?? 0, run: RunID(row.text(1) ?? "")),
+                job: row.text(2) ?? "",
+                bytes: row.integer(3) ?? 0,
+                closedAt: row.integer(4) ?? 0
+            )
+        }
+    }
+
+    /// Removes `logs` in short transactions while the round lasts, and returns how many it removed.
+    private func remove(_ logs: [Log], in round: Round) async throws(LogError) -> Int {
+        var (rest, removed) = (logs[...], 0)
+        while round.hasTime, !rest.isEmpty {
             var bytes: Int64 = 0
-            for log in try find(query, [value]) where bytes < Self.bytesAtOnce {
-                logs.append(log)
-                bytes += log.bytes
+            let step = rest.prefix(ExpiredLog.step).prefix { log in
+                defer { bytes += log.bytes }
+                return bytes < Self.bytesAtOnce
             }
-            guard !logs.isEmpty else { break }
-            let removal = Step.once(Inventory.remove, [.integers(logs.map(\.id))])
-            removed += try await reconcile(logs, after: removal, in: round)
+            let removal = Step.once(Inventory.remove, [.integers(step.map(\.id))])
+            removed += try await reconcile(Array(step), after: removal, in: round)
+            rest = rest.dropFirst(step.count)
         }
         return removed
     }

@@ -35,14 +35,37 @@ struct SQLiteLogInventory {
         return found
     }
 
-    /// Returns a batch of closed logs over the size limit of `policy`; call ``surplus(under:)``
-    /// first.
-    func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        // Checks the total first, because the next query sorts all logs.
-        guard try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes else {
-            return []
+    /// Divides the size limit of `policy` among the jobs; call ``surplus(under:)`` first.
+    func shares(under policy: LogRetention) throws(SQLiteError) -> LogShares {
+        let isOver = try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes
+        let sql = """
+            SELECT job, coalesce(tenant, ''), kept FROM job_logs LEFT JOIN log_tenant USING (job)
+            WHERE ?
+            """
+        let uses = try connection.query(sql, [.integer(isOver ? 1 : 0)]) {
+            LogShares.Use(job: $0.text(0), tenant: $0.text(1), bytes: $0.integer(2))
         }
-        return try batch(LogShares.surplus, [.integer(policy.totalBytes)])
+        return LogShares(uses, limit: policy.totalBytes)
+    }
+
+    /// Returns the next logs that exceed their `shares`; none once there are no more.
+    func surplus(beyond shares: inout LogShares) throws(SQLiteError) -> [ExpiredLog] {
+        let sql = """
+            SELECT id, run, kept, closed_at FROM log WHERE id IN (
+                SELECT id FROM log WHERE job = ? AND closed_at IS NOT NULL
+                ORDER BY closed_at, run LIMIT \(LogShares.logsPerJob))
+            """
+        while !shares.nextJobs.isEmpty {
+            var logs: [LogShares.Log] = []
+            for job in shares.nextJobs {
+                logs += try connection.query(sql, [.text(job)]) {
+                    let id = ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
+                    return .init(id: id, job: job, bytes: $0.integer(2), closedAt: $0.integer(3))
+                }
+            }
+            if case let chosen = shares.choose(among: logs), !chosen.isEmpty { return chosen.map(\.id) }
+        }
+        return []
     }
 
     /// Runs a query whose last parameter, after `values`, is the size of a batch.

@@ -188,7 +188,9 @@ package actor SQLiteLogSink: LogSink {
         let expired = try await removeAll { try inventory.surplus(under: policy) }
         try write { try tables.remember(policy.tenants) }
         var pruned = PrunedLogs()
-        pruned.overLimit = try await removeAll { try inventory.surplus(beyondTotalOf: policy) }
+        var shares = try LogError.translating { try inventory.shares(under: policy) }
+        pruned.overLimit = try await removeAll { try inventory.surplus(beyond: &shares) }
+        pruned.offender = shares.offender
         pruned.count = expired + pruned.overLimit
         return pruned
     }

@@ -58,6 +58,10 @@ package final class CheckReasons: Catalogue {
         "check-log-limit-reached",
         "the node's log-limit was reached, so logs were deleted early, most recently at {at}"
     )
+    package let logLimitExceeded = Sentence<String, String?>(
+        "check-log-limit-exceeded",
+        "the logs exceed log-limit while the job {job}[[ of the tenant {tenant}]] is running"
+    )
     package let raiseLogLimit = PlainSentence(
         "check-raise-log-limit",
         "raise the node's log-limit, or lower keep.runs or keep.log of its jobs"
