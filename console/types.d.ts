@@ -550,6 +550,8 @@ declare namespace API {
     jobs: number;
     /** The number of runs in progress. */
     running: number;
+    /** Up to three jobs with 16 or more runs in progress, with their numbers. In an answer about all tenants, a name begins with the tenant and a colon. */
+    busiest_jobs?: Record<string, number>;
     /** The number of live masters. */
     masters: number;
     /** The problems that need attention. */

@@ -48,9 +48,11 @@ struct Status: CommandHandler {
             ? "all is well"
             : incidentCount == 0 ? "other tenants need attention" : incidentCountText(incidentCount)
         if !hasTenant { health = "no such tenant" }
+        let busiest = cluster.busiestJobs.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+            .map { "\($1) of \($0)" }.joined(separator: ", ")
         let facts = [
             "\(cluster.aliveNodes) of \(cluster.allNodes) nodes alive", cluster.jobs.counted("job"),
-            "revision \(cluster.revision)", "\(cluster.running) running",
+            "revision \(cluster.revision)", "\(cluster.running) running" + (busiest.isEmpty ? "" : " (\(busiest))"),
         ]
         let isAllGood = cluster.aliveNodes == cluster.allNodes && isHealthy && hasTenant
         return settings.styler.apply(.bold, location.joined(separator: " @ ").sanitized) + "    "

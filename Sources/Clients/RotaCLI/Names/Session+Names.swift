@@ -10,8 +10,10 @@ extension Session {
         var resolved: [NameArgument: String] = [:]
         for (given, noun) in nameArguments {
             resolved[given] =
-                if case .runOrJob(let choice) = noun {
+                if case .runOrJob(let choice) = noun, !invocation.has(KillCommands.all) {
                     try await choice.id(for: given.word, self)
+                } else if case .runOrJob = noun {
+                    try await bareName(given.word, of: .job)
                 } else { try await bareName(given.word, of: noun) }
         }
         var session = self

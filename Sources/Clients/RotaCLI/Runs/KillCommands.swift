@@ -12,12 +12,18 @@ struct KillCommands: CommandHandler {
         "The time between TERM and KILL; overrides the job's setting"
     )
 
+    static let all = Option.flag(
+        "all-runs",
+        "Kill all active runs of the job, also those of its timers and after it was deleted"
+    )
+
     let session: Session
 
     private var starts: StartCommands { StartCommands(session: session) }
 
     /// Kills a run; with `--wait`, it succeeds only if the end is confirmed.
     func kill() async throws(Failure) {
+        guard !given.has(Self.all) else { return try await killAll(of: given.run) }
         let id = given.run
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id) }
         guard !given.flag("graph") else { return try await killChain(of: id) }
@@ -60,6 +66,50 @@ struct KillCommands: CommandHandler {
         )
     }
 
+    /// Kills the runs that are active under the name `job` now.
+    private func killAll(of job: String) async throws(Failure) {
+        guard !given.flag("graph") else { throw .usage("--all-runs cannot be used with --graph") }
+        let runs = try await activeRuns(of: job)
+        guard !runs.isEmpty else {
+            if let text = format.text(ofAll: runs, as: \.title) { session.print(text) }
+            return session.printNote("job/\(job.sanitized) has no active runs.")
+        }
+        try session.confirm("Kill \(runs.count.counted("run")) of job/\(job)")
+        // Programs get a list, even of one run.
+        var report = ChangeReport(of: 0, session)
+        defer { report.finish() }
+        let (body, deadline) = (KillRequest { $0.grace = given.duration(Self.grace) }, session.deadline())
+        for run in runs {
+            let ordered = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
+            report.add("kill requested for run \(run.id)", object: ordered.value, as: run.title)
+        }
+        session.printNote("Waiting work of the job may start now. To prevent that: rota job pause \(job.sanitized)")
+        guard given.flag("wait") else { return }
+        try await requireEnds(of: runs.map(\.id), deadline)
+    }
+
+    private func activeRuns(of job: String) async throws(Failure) -> [Encoded<RunView>] {
+        let open = RunFilterQuery { $0.states = [OpenEnum(.open)] }
+        // A deleted job's name may have been reused, so the runs are found by that name.
+        let all = try await ignoring(.notAllowed) {
+            try await api.list(RunChoice.running.runs(of: nil)).filter { $0.job == job }
+        }
+        if let all, !all.isEmpty { return all }
+        return try await api.list(Endpoints.runsOfJob(job, query: open))
+    }
+
+    /// Waits for `runs` to end, and throws if the end of any cannot be confirmed.
+    private func requireEnds(of runs: [RunID], _ deadline: Deadline) async throws(Failure) {
+        var unconfirmedEnds: [UnconfirmedEndWarning] = []
+        for run in runs {
+            let ended = try await starts.waitForEnd(of: run, deadline).content
+            if let warning = UnconfirmedEndWarning(ended) { unconfirmedEnds.append(warning) }
+        }
+        if let first = unconfirmedEnds.first {
+            throw first.failure(andOthers: unconfirmedEnds.count - 1)
+        }
+    }
+
     /// Whether `run` can still be killed: it is running, or its node died and no other node has
     /// closed it yet, in which case a kill prevents its next attempt.
     private func isOpen(_ run: RunView) -> Bool {
@@ -94,18 +144,13 @@ struct KillCommands: CommandHandler {
         guard given.flag("wait") else { return }
         // The tree shows only one run per job, but any shard or earlier attempt may still run.
         let tree = try await api.get(Endpoints.tree(RunID(id)))
-        var unconfirmedEnds: [UnconfirmedEndWarning] = []
+        var unfinished: [RunID] = []
         for job in tree.items where job.state != nil {
             let query = RunFilterQuery { $0.scheduledTime = tree.scheduledTime }
-            let runs = Endpoints.runsOfJob(job.name, query: query)
-            for run in try await api.list(runs) where !run.wentWell {
-                let ended = try await starts.waitForEnd(of: run.id, deadline).content
-                if let warning = UnconfirmedEndWarning(ended) { unconfirmedEnds.append(warning) }
-            }
+            let runs = try await api.list(Endpoints.runsOfJob(job.name, query: query))
+            unfinished += runs.filter { !$0.wentWell }.map(\.id)
         }
-        if let first = unconfirmedEnds.first {
-            throw first.failure(andOthers: unconfirmedEnds.count - 1)
-        }
+        try await requireEnds(of: unfinished, deadline)
     }
 
     private func cancel(start id: String) async throws(Failure) {

@@ -333,7 +333,7 @@ extension RotaTable {
                 )
             ],
             options: [
-                KillCommands.grace,
+                KillCommands.grace, KillCommands.all,
                 .flag(
                     "graph",
                     "Kill the whole chain for the run's scheduled time, including all shards"

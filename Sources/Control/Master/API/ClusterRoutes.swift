@@ -58,11 +58,19 @@ struct ClusterRoutes: RouteGroup {
             view.jobs += try await master.editor.use(of: .jobs, in: name)
         }
         view.running = running.count + timers.count
+        view.busiestJobs = Self.busiestJobs(of: running + timers, namingTenants: tenant == nil)
         view.masters = members.count { $0.role == .master && $0.state == .alive }
         view.isLoadingJobs = await master.upcoming.isIndexing
         view.attention = incidents.items.map(\.namingItsMember)
         if call.principal.clusterRole != nil { view.otherTenants = incidents.elsewhere }
         return view
+    }
+
+    private static func busiestJobs(of runs: [RunRecord], namingTenants: Bool) -> [String: Int] {
+        let names = runs.map { (namingTenants ? $0.name.tenant + ":" : "") + $0.name.name }
+        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +).filter { $1 >= 16 }
+        let most = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(3)
+        return Dictionary(most.map { ($0, $1) }) { $1 }
     }
 }
 

@@ -64,9 +64,25 @@ struct RunFinder {
                 filter.job = job
                 found += try await master.runs(filter)
             }
-            found.sort { $0.id > $1.id }
         }
+        found += try await runningTimers().filter { run in reached.map { run.id > $0 } ?? true }
+        found.sort { $0.id > $1.id }
         return (Array(found.prefix(limit)), found.count > limit ? found[limit - 1].id : reached)
+    }
+
+    /// The open runs of timers, if the query asks for open runs; the store keeps them apart.
+    private func runningTimers() async throws(Problem) -> [RunRecord] {
+        guard filter.states.contains(where: \.isOpen) else { return [] }
+        let runs = try await master.withStore { [filter] store in
+            guard let job = filter.job else { return try await store.openTimerRuns(in: filter.tenant) }
+            return try await store.openTimerRuns(of: job)
+        }
+        return runs.filter { run in
+            let time = run.key.scheduledTime
+            return matching?.contains(run.key.job) != false && run.node == filter.node ?? run.node
+                && time >= filter.from ?? time && time <= filter.through ?? time
+                && filter.before.map { run.id < $0 } != false
+        }
     }
 
     /// The views of `runs`, with last log lines if the query asks for them.

@@ -27,6 +27,7 @@ package struct ClusterView: PayloadStruct {
     package var behind: [NodeName] = []
     package var jobs = 0
     package var running = 0
+    package var busiestJobs: [String: Int] = [:]
     package var masters = 0
     package var attention: [AttentionView] = []
     package var otherTenants: [String: Int] = [:]
@@ -55,6 +56,13 @@ package struct ClusterView: PayloadStruct {
         .always("behind", \.behind, "The live nodes whose job list differs from the master's."),
         .always("jobs", \.jobs, "The number of jobs.", as: 120),
         .always("running", \.running, "The number of runs in progress."),
+        .defaulted(
+            "busiest_jobs",
+            \.busiestJobs,
+            "Up to three jobs with 16 or more runs in progress, with their numbers. In an answer "
+                + "about all tenants, a name begins with the tenant and a colon.",
+            as: ["reminders": 45]
+        ),
         .always("masters", \.masters, "The number of live masters."),
         .always("attention", \.attention, "The problems that need attention."),
         .otherTenants(\.otherTenants),
