@@ -63,6 +63,8 @@ struct EasyHandle: ~Copyable {
     }
 
     private func setRoute(_ route: TransferRoute) {
+        // Otherwise ending a transfer blocks all others until the resolver's thread has ended.
+        set(CURLOPT_QUICK_EXIT, 1)
         // Empty strings keep libcurl from reading the environment.
         set(CURLOPT_PROXY, route.proxy?.url ?? "")
         set(CURLOPT_NOPROXY, "")
@@ -71,8 +73,6 @@ struct EasyHandle: ~Copyable {
         case .connectOnly, .resolveOnly:
             set(CURLOPT_CONNECT_ONLY, 1)
             set(CURLOPT_FRESH_CONNECT, 1)
-            // Otherwise a timeout blocks all transfers until the resolver's thread has ended.
-            set(CURLOPT_QUICK_EXIT, 1)
         case .proxied(_, let address):
             if let file = SystemAuthorities.file { set(CURLOPT_PROXY_CAINFO, file) }
             guard address != nil else { return }
