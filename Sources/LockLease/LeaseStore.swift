@@ -284,6 +284,8 @@ package protocol LeaseStore: Sendable {
     func timerSummary() async throws(StoreError) -> TimerSummary
     /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.
     var timerLimit: Int? { get }
+    /// How many more bytes the store has room for; `nil` if it cannot tell.
+    var spareBytes: Int64? { get }
     /// How many changes of timers this process can usefully commit at the same time.
     var concurrentTimerChanges: Int { get }
 
@@ -396,6 +398,7 @@ extension LeaseStore {
 
     /// No limit, the default for a store that is bounded only by its disk.
     package var timerLimit: Int? { nil }
+    package var spareBytes: Int64? { nil }
 
     package var jobNames: JobNames { .stored }
 

@@ -328,6 +328,7 @@ extension WitnessedStore {
     }
 
     package var timerLimit: Int? { store.timerLimit }
+    package var spareBytes: Int64? { store.spareBytes }
     package var concurrentTimerChanges: Int { store.concurrentTimerChanges }
 
     package func timers(

@@ -27,6 +27,10 @@ package actor SQLiteLeaseStore: LeaseStore {
     private let upkeep: UpkeepLane
     private let loop: EventLoop
 
+    private let path: String
+
+    package nonisolated var spareBytes: Int64? { DiskSpace.spareBytes(at: path) }
+
     /// Opens the store at `path`, or creates one.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` for a file that is not a store or is too new,
@@ -36,6 +40,7 @@ package actor SQLiteLeaseStore: LeaseStore {
         settings: SQLiteStoreSettings = SQLiteStoreSettings()
     ) throws(StoreError) {
         self.settings = settings
+        self.path = path
         locks = SessionLocks(path: path)
         openFile = try StoreFile.open(path: path, settings: settings)
         renewals = try RenewalLane(path: path, settings: settings)

@@ -17,6 +17,12 @@ package enum DiskSpace {
         bytes(at: path).map { isLow(free: $0.free - pendingBytes, of: $0.total) } ?? false
     }
 
+    /// The free bytes of the disk of `path` beyond the reserve, and always a little of those that
+    /// are left; `nil` if unknown.
+    package static func spareBytes(at path: String) -> Int64? {
+        bytes(at: path).map { free, total in max(free - min(reserve, total / 4), free / 64) }
+    }
+
     /// The free and total size of the disk of `path`, or `nil` if unknown.
     package static func bytes(at path: String) -> (free: Int64, total: Int64)? {
         var status = statvfs()

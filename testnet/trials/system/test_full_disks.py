@@ -2,6 +2,7 @@
 
 import pytest
 
+from bystanders import Bystander
 from cluster import Cluster, eventually
 from troubles import first_tenant, hold, row
 from watched import fill, scrape, small_disk
@@ -47,3 +48,18 @@ def test_full_store_disk() -> None:
             eventually(lambda: scrape(cluster, "n1")["rota_session_lost"], what="the node says that it cannot write")
             assert scrape(cluster, "n1")["rota_store_up"] == 1
             hold(row("SQLite's disk is full", tenant, "store-trouble", "store"))
+
+
+def test_timers_of_one_job_do_not_fill_the_store() -> None:
+    with small_disk() as disk:
+        cluster = Cluster()
+        (cluster.folder / "store.db").symlink_to(disk / "store.db")
+        with cluster:
+            bystanders = [Bystander(cluster, tenant) for tenant in ("default", "bank")]
+            cluster.add({"hog": {"shell": "true", "timers": {}}})
+            body = {"in": "1d", "payload": "x" * 60_000}
+            answers = (cluster.session.put(f"{cluster.url}/v1/jobs/hog/timers/{key}", json=body) for key in range(1000))
+            refusal = next(answer for answer in answers if not answer.ok)
+            assert refusal.status_code == 507 and "kept for other jobs than hog" in refusal.text, refusal.text
+            for bystander in bystanders:
+                bystander.check()

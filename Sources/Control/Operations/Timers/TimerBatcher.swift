@@ -34,7 +34,12 @@ final class TimerBatcher: OperationService {
     private let forms = Mutex<[UID: (revision: Revision, form: PayloadForm)]>([:])
     private let lastRefresh = Mutex<MonotonicInstant?>(nil)
 
-    init(_ editor: Editor) { self.editor = editor }
+    private let space: TimerSpace
+
+    init(_ editor: Editor) {
+        self.editor = editor
+        space = TimerSpace(editor.store)
+    }
 
     /// Decodes the job in `record`, caching the result for all callers.
     func job(of record: ObjectRecord) throws(Problem) -> Job {
@@ -79,8 +84,11 @@ final class TimerBatcher: OperationService {
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
+        try await space.requireRoom(for: changes, of: job)
         let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
-        guard writes.isEmpty else { return try await commit([changes], key, posting: writes)[0].get() }
+        guard writes.isEmpty else {
+            return try await commit([changes], key, posting: writes)[0].get()
+        }
         let result: Result = await withCheckedContinuation { continuation in
             let batch = nextBatch(of: key) { $0.add(changes, for: continuation) }
             // Use a separate task, so that one caller's cancellation cannot abort the shared

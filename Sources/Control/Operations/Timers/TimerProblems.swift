@@ -123,6 +123,15 @@ package final class TimerProblems: Catalogue {
             64 KiB are also limited by its storage quota
             """
     )
+    package let storeShareUsed = ProblemType<String, Int>(
+        "store-share-used",
+        .storageFull,
+        """
+        The store's disk is nearly full, and the rest is kept for other jobs than {job}, which has \
+        {count} timers.
+        """,
+        hint: "free some disk space, or cancel timers that are not needed: rota timer list {job}"
+    )
     package let timerJobChanging = ProblemType<String>(
         "timer-job-changing",
         .unavailable,
