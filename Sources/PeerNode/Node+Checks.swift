@@ -4,6 +4,8 @@ internal import API
 internal import Gossip
 internal import MemberAPI
 internal import Membership
+internal import Messages
+internal import Operations
 internal import Platform
 internal import Runner
 internal import Vocabulary
@@ -31,7 +33,8 @@ extension NodeContext {
             ? .ok(.session, "the node has a session in the store and can claim runs")
             : .fail(.session, reasons.noSession(), fix: "journalctl -u rota-node")
         return [session, await checkRunner(), checkCgroups()] + checkHostRule() + checkTraces()
-            + (await checkLogOffender()) + checkLogLimit() + checkLogStore() + checkKeyFile()
+            + (await checkRefusedEnds()) + (await checkLogOffender()) + checkLogLimit()
+            + checkLogStore() + checkKeyFile()
             + (await PodController(self).checkResults())
     }
 
@@ -53,6 +56,19 @@ extension NodeContext {
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = reasons.logStoreFails(String(decoding: bytes, as: UTF8.self))
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
+    }
+
+    /// Names the oldest run whose end the store refuses, although it takes others.
+    private func checkRefusedEnds() async -> [CheckResult] {
+        guard let (run, refusal) = await completions.refusals.min(by: { $0.key < $1.key }) else {
+            return []
+        }
+        var job: String?
+        if let uid = refusal.job {
+            job = await ifAvailable { try await replica.object(uid: uid) }?.key.name
+        }
+        let reason = Reasons.overdue.endRefused(run, job, "\(refusal.error)")
+        return [.fail(.store, reason, fix: "journalctl -u rota-node -g finish")]
     }
 
     private func checkLogOffender() async -> [CheckResult] {

@@ -46,7 +46,8 @@ package enum Metric: String, CaseIterable, Sendable {
         case .revision: "The revision of this member's job list."
         case .members: "Members by state."
         case .storeUp: "1 if the store responded in time during this scrape."
-        case .failures: "Failed iterations of background loops, and failed calls to the store."
+        case .failures:
+            "Failed passes of background loops, failed calls to the store, and dropped log lines."
         case .troubles: "Open incidents; omitted if the store does not respond in time."
         case .timers: "Timers of each job, by state."
         case .timerDelay: "How long the oldest of a job's waiting timers has been due."

@@ -16,6 +16,8 @@ package actor Completions: EventLoopActor {
         package private(set) var completion: Completion
         /// The timer that started the run, if any.
         package var timer: (job: UID, key: TimerKey)?
+        /// The run's job, if the node knows it.
+        var job: UID?
 
         /// Whether other runs may be waiting for this completion, so that it is sent without a
         /// batching delay.
@@ -66,6 +68,8 @@ package actor Completions: EventLoopActor {
     private var waiting: Set<RunID> = []
     /// The lanes that are waiting for more completions, each with the time at which it stops.
     private var collecting: [Lane: MonotonicInstant] = [:]
+    /// The store's last error for each completion that it refuses by itself.
+    private(set) var refusals: [RunID: (job: UID?, error: StoreError)] = [:]
     private let newLanes = Mailbox<Lane>()
 
     /// Creates the queues, which are idle until ``run()``; `notify` is called on the loop.
@@ -149,6 +153,7 @@ package actor Completions: EventLoopActor {
             if Task.isCancelled { return }
         }
         lanes[lane] = nil
+        if case .single(let run) = lane { refusals[run] = nil }
     }
 
     /// Replaces `batch` by its undelivered items, and returns the error that `lane` must wait for.
@@ -169,6 +174,7 @@ package actor Completions: EventLoopActor {
             } else {
                 kept.append(item)
                 lasting = error
+                if lane != item.lane { refusals[item.completion.run] = (item.job, error) }
             }
         }
         lanes[lane]?.replaceSubrange(batch.indices, with: kept)

@@ -2,6 +2,7 @@
 
 package import JobList
 package import LockLease
+internal import Operations
 package import Platform
 package import Runner
 package import Scheduler
@@ -351,7 +352,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         var split = BatchSplit<[ClaimItem], ArraySlice<ClaimOutcome>>(byJob.map(\.value))
         split.record(.failure(refusal))
         let results = await split.finish { part throws(StoreError) in
-            var outcomes = try await send(Array(part.joined()), as: .random, session)[...]
+            let id = RequestID.random
+            var outcomes = try await repeatingUnknownOutcome { () throws(StoreError) in
+                try await send(Array(part.joined()), as: id, session)
+            }[...]
             return part.map { items in
                 defer { outcomes = outcomes.dropFirst(items.count) }
                 return outcomes.prefix(items.count)
@@ -388,7 +392,8 @@ extension StoreError {
     fileprivate var mayHaveCommitted: Bool {
         switch self {
         case .unknown: true
-        case .unavailable, .refused, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob,
+        case .unavailable, .refused, .sessionLost, .nodeNameInUse, .conflict, .compacted,
+            .noSuchJob,
             .jobBusy, .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:
             false

@@ -78,5 +78,6 @@ extension Completions.Item {
     init(_ run: EndedRun, chance: Double) {
         let timer = run.timer.map { (job: run.report.key.job, key: $0) }
         self.init(session: run.session, completion: run.completion(chance: chance), timer: timer)
+        job = run.report.key.job
     }
 }

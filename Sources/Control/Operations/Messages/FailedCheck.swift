@@ -2,6 +2,7 @@
 
 package import API
 package import LockLease
+internal import Messages
 package import Vocabulary
 
 /// A check that fails for one member.
@@ -46,6 +47,7 @@ package struct FailedCheck: Equatable, Sendable {
     /// Whether gossip may already report the same problem, so that this would be a duplicate.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .notifier, .logs].contains(check)
+            && !reason.codes.contains(Reasons.overdue.endRefused.code)
     }
 }
 

@@ -73,6 +73,10 @@ package final class OverdueReasons: Catalogue {
         "skipped-behind-wait",
         "{at} was skipped, since the run due at {due} is still waiting {wait}; see rota why {job}"
     )
+    package let endRefused = Sentence<RunID, String?, String>(
+        "end-refused",
+        "the end of run {run}[[ of the job {job}]] is not recorded: {error}"
+    )
     package let firstPing = Sentence<Instant>(
         "overdue-first-ping",
         """
