@@ -174,13 +174,16 @@ actor SessionManager: EventLoopActor {
         let age = try await takeoverAge(of: dead)
         guard let session = current else { return }
         let open = try await store.openRuns(of: dead)
-        let spared = Set(open.filter { $0.values.outageGrace > age }.map(\.id))
-        guard spared.count < open.count else { return }
-        while true {
-            let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
-            if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
-            if lost.count < 100 { return }
+        let due = Dictionary(grouping: open.filter { $0.values.outageGrace <= age }, by: \.key.job)
+        let outcomes = await BatchSplit(due.keys.sorted()).finish { jobs throws(StoreError) in
+            let spared = Set(open.map(\.id)).subtracting(jobs.flatMap { due[$0] ?? [] }.map(\.id))
+            while true {
+                let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
+                if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
+                if lost.count < 100 { return jobs }
+            }
         }
+        for outcome in outcomes { _ = try outcome.get() }
     }
 
     /// Whether `error` says that a session cannot be resumed, now or later.

@@ -24,7 +24,12 @@ extension PostgresLeaseStore {
         _ completions: [Completion],
         inFlowsOf tenants: Set<String>
     ) throws(StoreError) -> [FinishOutcome] {
-        let call = WriteCall(counter: .session(session), initial: .optimistic, tenants: tenants, isSplitIfRefused: true) {
+        let call = WriteCall(
+            counter: .session(session),
+            initial: .optimistic,
+            tenants: tenants,
+            isSplitIfRefused: true
+        ) {
             $0.finish(session, completions: completions, at: $1)
         }
         return try write(call, until: client.deadline()) {
@@ -74,7 +79,7 @@ extension PostgresLeaseStore {
     /// Ends the session, closes one batch of its runs, and returns how many it closed.
     private func close(_ session: SessionID, isLaterBatch: Bool) throws(StoreError) -> Int {
         try transact(counter: .session(session)) {
-            let some: [Parameter] = [.integer(session), .integer(Self.closeBatchSize)]
+            let some = Self.oldest(Self.closeBatchSize, of: session)
             let jobs = try jobsOfOldestRuns(some)
             let reads: [SliceRead] = [
                 .jobs(where: "uid=ANY($1)", [jobs], .locking),
@@ -105,8 +110,17 @@ extension PostgresLeaseStore {
     }
 
     private static let oldestRuns = """
-        id IN (SELECT id FROM open_run WHERE session=$1 ORDER BY id LIMIT $2)
+        id IN (SELECT id FROM open_run WHERE session=$1 AND id<>ALL($3) ORDER BY id LIMIT $2)
         """
+
+    /// The parameters of ``oldestRuns``.
+    private static func oldest(
+        _ count: Int,
+        of session: SessionID,
+        besides spared: Set<RunID> = []
+    ) -> [Parameter] {
+        [.integer(session), .integer(max(0, count)), .texts(spared)]
+    }
 
     package func takeOver(
         _ dead: SessionID,
@@ -114,12 +128,12 @@ extension PostgresLeaseStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
-        try transact(counter: .liveSession(session)) {
-            let some: [Parameter] = [.integer(dead), .integer(Int64(max(0, limit) + spared.count))]
+        try transact(counter: .liveSession(session), isSplitIfRefused: true) {
+            let some = Self.oldest(limit, of: dead, besides: spared)
             let jobs = try jobsOfOldestRuns(some)
             let slice = try loadSlice([
                 .jobs(where: "uid=ANY($1)", [jobs], .locking),
-                .openRuns(where: "uid=ANY($3) AND \(Self.oldestRuns)", some + [jobs]),
+                .openRuns(where: "uid=ANY($4) AND \(Self.oldestRuns)", some + [jobs]),
                 .anyTriggers(where: "uid=ANY($1)", [jobs]),
                 clockRead,
                 .sessions(where: "id=ANY($1)", [.integers([dead.rawValue, session.rawValue])]),
@@ -132,8 +146,6 @@ extension PostgresLeaseStore {
     }
 
     /// Begins a transaction, and returns the jobs of a session's oldest open runs, without locking.
-    ///
-    /// `values` holds the session's ID and the maximum number of runs.
     private func jobsOfOldestRuns(_ values: [Parameter]) throws -> Parameter {
         let sql = "SELECT DISTINCT uid FROM open_run WHERE \(Self.oldestRuns)"
         let uids = try client.roundTrip([.begin, Step(sql, values)])[1].all("a run") { $0.text() }

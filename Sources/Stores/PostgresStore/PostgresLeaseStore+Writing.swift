@@ -49,11 +49,17 @@ extension PostgresLeaseStore {
     /// Runs a call that locks what it reads; `load` starts with BEGIN.
     func transact<Answer>(
         counter: WriteCounter = .store,
+        isSplitIfRefused: Bool = false,
         posting writes: [LedgerWrite] = [],
         load: () throws -> Slice,
         decide: @escaping (inout StoreModel, Instant) throws(StoreError) -> Answer
     ) throws(StoreError) -> Answer {
-        let call = WriteCall(counter: counter, writes: writes, decide: decide)
+        let call = WriteCall(
+            counter: counter,
+            isSplitIfRefused: isSplitIfRefused,
+            writes: writes,
+            decide: decide
+        )
         return try write(call, until: client.deadline()) { _ in try load() }
     }
 
@@ -76,7 +82,8 @@ extension PostgresLeaseStore {
         while true {
             do {
                 try client.prepare(until: deadline)
-                client.afterBegin = flowLocks(of: locked) + (lockMode == .locking ? lockTimeout(for: call) : [])
+                client.afterBegin =
+                    flowLocks(of: locked) + (lockMode == .locking ? lockTimeout(for: call) : [])
                 var slice = try load(lockMode)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice) }
                 var decision = try Decision(call, slice)
@@ -131,7 +138,9 @@ extension PostgresLeaseStore {
             client.rollBack()
             cache.forget(slice)
             let failure = QueryFailure(error)
-            guard case .conflict = failure else { throw client.storeError(failure, isSplit: call.isSplitIfRefused) }
+            guard case .conflict = failure else {
+                throw client.storeError(failure, isSplit: call.isSplitIfRefused)
+            }
             return nil
         }
     }
