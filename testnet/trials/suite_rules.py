@@ -7,7 +7,9 @@ from collections.abc import Generator, Iterator
 
 import pytest
 
-pytest.register_assert_rewrite("browser", "cluster", "far_store", "old_data_site", "scope_pairs", "scope_probes", "troubles", "watched")
+pytest.register_assert_rewrite(
+    "browser", "bystanders", "cluster", "far_store", "old_data_site", "scope_pairs", "scope_probes", "troubles", "watched"
+)
 
 from cluster import Cluster  # noqa: E402
 from nightly import NIGHTLY, REPEATED_NIGHTLY  # noqa: E402

@@ -236,7 +236,6 @@ def test_times_that_a_wrong_clock_has_skipped_are_reopened(monkeypatch: pytest.M
         upcoming = output(tenant, "job", "next", "tick", "--json") + listed
         promised = [datetime.fromisoformat(text).timestamp() for text in re.findall(r"\d{4}-\S{14}Z", upcoming)]
         assert promised and min(promised) > time.time() + 80000, upcoming
-        print("WORKDAY", tenant.states("workday"), output(tenant, "status"), output(tenant, "why", "workday"))
         tenant.start("tick")
         eventually(lambda: times()[-1] < time.time() + 1, what="a manual run amid the skipped times")
         count = len(times())
