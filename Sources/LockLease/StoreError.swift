@@ -41,7 +41,8 @@ extension StoreError {
     /// failed.
     package var partlyApplied: Self {
         switch self {
-        case .unavailable(let why), .refused(let why), .full(let why), .tooLarge(let why): .unknown(why)
+        case .unavailable(let why), .refused(let why), .full(let why), .tooLarge(let why):
+            .unknown(why)
         case .unknown, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .corrupt, .incompatible, .ledgerChanged:
             self
@@ -89,7 +90,8 @@ extension StoreError: CustomStringConvertible {
     /// One sentence: what happened, with the value, and what to do.
     package var description: String {
         switch self {
-        case .unavailable(let why), .refused(let why): "the store is unavailable (nothing was changed): \(why)"
+        case .unavailable(let why), .refused(let why):
+            "the store is unavailable (nothing was changed): \(why)"
         case .unknown(let why): "the store's response was lost; send the same request again: \(why)"
         case .sessionLost: "this node's session in the store has expired or was closed"
         case .nodeNameInUse(let view):

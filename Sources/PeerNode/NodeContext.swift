@@ -85,7 +85,10 @@ struct NodeContext: Sendable {
             ("session", await dispatcher.isTrusted && !health.conditions.isSessionLossPublished),
             ("clock", !health.conditions.isClockSkewed),
             ("list-fresh", !health.conditions.isStale),
-            ("runner", !health.conditions.isRunnerUnresponsive && health.conditions.hostError == nil),
+            (
+                "runner",
+                !health.conditions.isRunnerUnresponsive && health.conditions.hostError == nil
+            ),
             ("disk", !health.conditions.isDiskFull),
             ("list", await replica.position().revision > .zero),
             ("tzdata", ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),

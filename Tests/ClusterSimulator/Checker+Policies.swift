@@ -86,7 +86,9 @@ extension Checker {
     private func isFull(_ node: Int, _ time: Int64) -> Bool {
         evidence.starts.count {
             $0.node == node && $0.at <= time + 1_000 && $0.endedAt ?? .max > time + 1_000
-        } >= FairShare.runs(amongTenants: false, amongJobs: true).limits(of: world.setup.slots).holder
+        }
+            >= FairShare.runs(amongTenants: false, amongJobs: true).limits(of: world.setup.slots)
+            .holder
     }
 
     private func eligible(_ spec: JobSpec) -> [Int] {

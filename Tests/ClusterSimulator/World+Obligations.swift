@@ -55,7 +55,9 @@ extension World {
         var nodes = NodeFacts(gossipMembers)
         nodes.hasSeveralTenants = false
         let open = Dictionary(grouping: store.model.openRuns, by: \.node)
-        for node in self.nodes { nodes.holders[node.name] = open[node.name, default: []].map(NodeFacts.Holder.init) }
+        for node in self.nodes {
+            nodes.holders[node.name] = open[node.name, default: []].map(NodeFacts.Holder.init)
+        }
         return known.compactMap { key, uid, job in
             dryRun.jobs[uid].map {
                 JobWaits(of: key, uid: uid, job, store: $0, nodes: nodes, at: storeClock)

@@ -46,7 +46,12 @@ extension LogSinkConformance {
         let sink = try backEnd.make(in: folder, clock: clock)
         let logs = [("bank", "tick", 9), ("shop", "tock", 9), ("shop", "chatty", 899)]
         let runs = logs.indices.map { RunID("01RUN\($0)") }
-        var policy = LogRetention(age: .seconds(3_600), runsPerJob: 9, totalBytes: 300, now: clock.now)
+        var policy = LogRetention(
+            age: .seconds(3_600),
+            runsPerJob: 9,
+            totalBytes: 300,
+            now: clock.now
+        )
         for (run, (tenant, job, length)) in zip(runs, logs) {
             policy.tenants[UID(job)] = tenant
             try await sink.open(run, job: UID(job), keep: .of(bytes: 10_000))

@@ -52,7 +52,9 @@ struct PostgresLogUpkeepTests {
         #expect(Array(last.keys) == [RunID("1121")])
     }
 
-    @Test func `the jobs' sizes are counted again after an earlier release has pruned`() async throws {
+    @Test func `the jobs' sizes are counted again after an earlier release has pruned`()
+        async throws
+    {
         #expect(try await sink.prune(limit(7_200)).count == 0)
         try execute("DELETE FROM log_use WHERE job <> '0'; COMMIT")
         #expect(try await sink.prune(limit(6_000)).overLimit == 120)

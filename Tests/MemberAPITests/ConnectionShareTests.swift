@@ -180,16 +180,16 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         let request = try #require(site.waits.withLock { $0.first })
         let call = Call(request: request, principal: member, tenant: "", captures: ["id": "A"])
         let route = Route("GET", "/log/{id}", .cluster) { _ in .text("") }
-        #expect(ShareParty(of: call, by: route).holder == .init(tenant: "shop/eu", caller: "A"))
+        #expect(ShareParty(of: call, by: route).holder == .init(tenant: "shop/eu", name: "A"))
     }
 
     @Test func `never add up to more than there is`() {
         var chance = SeededGenerator(seed: 35)
         var table = ShareTable(slots: 40)
-        var held: [Holdings.Holder] = []
+        var held: [Occupancy.Holder] = []
         var most = 0
         for _ in 0..<5_000 {
-            let holder = Holdings.Holder(
+            let holder = Occupancy.Holder(
                 tenant: "t\(Int.random(in: 0..<30, using: &chance))",
                 name: "c\(Int.random(in: 0..<3, using: &chance))"
             )

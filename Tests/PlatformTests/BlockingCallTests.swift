@@ -20,7 +20,8 @@ import Testing
     }
 
     @Test func `is given up in time, and delays no other call`() async throws {
-        await #expect(throws: BlockingCalls.Timeout.self) { [reading] in
+        let reading = reading
+        await #expect(throws: BlockingCalls.Timeout.self) {
             try await BlockingCalls.read("a pipe", within: .milliseconds(10)) {
                 var byte: UInt8 = 0
                 return unsafe read(reading, &byte, 1)

@@ -7,8 +7,8 @@ import Vocabulary
     /// Lets `holder` take all that it may of `places`, and returns how many that are.
     private func fill(
         _ places: Int,
-        for holder: Holdings.Holder,
-        in held: inout Holdings,
+        for holder: Occupancy.Holder,
+        in held: inout Occupancy,
         by rule: FairShare = .runs(amongTenants: true, amongJobs: true)
     ) -> Int {
         let room = rule.room(holding: held[holder], free: places - held.total).count
@@ -21,7 +21,7 @@ import Vocabulary
         (4, false, false, 4), (4, false, true, 3), (2, true, true, 1), (1, true, true, 1),
     ])
     func `is nearly all for one job`(places: Int, tenants: Bool, jobs: Bool, expected: Int) {
-        var held = Holdings()
+        var held = Occupancy()
         let rule = FairShare.runs(amongTenants: tenants, amongJobs: jobs)
         #expect(fill(places, for: .init(tenant: "a", name: "x"), in: &held, by: rule) == expected)
         #expect(rule.limits(of: places).holder == expected)
@@ -29,16 +29,18 @@ import Vocabulary
 
     @Test(arguments: [3, 4, 16, 48, 64, 1_000])
     func `leaves a place for another job, and for another tenant whatever one does`(places: Int) {
-        var held = Holdings()
-        let taken = (0..<places).map { fill(places, for: .init(tenant: "a", name: "\($0)"), in: &held) }
+        var held = Occupancy()
+        let taken = (0..<places).map {
+            fill(places, for: .init(tenant: "a", name: "\($0)"), in: &held)
+        }
         #expect(taken[1] > 0)
         #expect(fill(places, for: .init(tenant: "b", name: "x"), in: &held) > 0)
         #expect(held.total <= places)
     }
 
     @Test func `moves to those who have less as places are freed`() {
-        var held = Holdings()
-        let holders = ["a", "b"].map { Holdings.Holder(tenant: $0, name: "x") }
+        var held = Occupancy()
+        let holders = ["a", "b"].map { Occupancy.Holder(tenant: $0, name: "x") }
         for _ in 0..<100 {
             // The first takes all that it can, and only its runs end.
             for holder in holders { _ = fill(64, for: holder, in: &held) }
@@ -47,9 +49,11 @@ import Vocabulary
         #expect(holders.allSatisfy { held[$0].own >= 29 }, "\(holders.map { held[$0].own })")
     }
 
-    @Test(arguments: [
-        ([10, 20], 100), ([10, 500], 90), ([10, 500, 70], 45), ([200, 300], 50), ([], 100),
-    ] as [([Int64], Int64)])
+    @Test(
+        arguments: [
+            ([10, 20], 100), ([10, 500], 90), ([10, 500, 70], 45), ([200, 300], 50), ([], 100),
+        ] as [([Int64], Int64)]
+    )
     func `of space leaves small uses whole`(uses: [Int64], level: Int64) {
         #expect(FairShare.level(of: 100, among: uses) == level)
     }

@@ -159,7 +159,8 @@ package struct RunMachine: Equatable, Sendable {
         case .declined(let why): cause = why
         case .ended(.unreachable(let why)): cause = .relaying(why)
         case .startFailed(let why) where rules.isAdopted: cause = .relaying(why)
-        case .granted, .started, .startCancelled, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
+        case .granted, .started, .startCancelled, .inherited, .startFailed, .ended, .outputClosed,
+            .treeGone,
             .treeAlive, .leftovers, .kill, .deadlineReached:
             return nil
         }

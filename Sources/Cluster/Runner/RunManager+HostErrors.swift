@@ -14,8 +14,8 @@ struct HostFitness {
     let trial: TrialStart
     /// Why the host can start no tasks; `nil` while it can.
     var error: String?
-    /// The disks that the next trial writes to.
-    var doubtfulDisks: Set<TrialStart.Disk> = []
+    /// Whether the journal has failed, so that the next trial has to write to its disk.
+    var isJournalInDoubt = false
     /// The runs that wait for the next trial.
     var suspects: [Suspect] = []
     var isTrying = false
@@ -38,9 +38,6 @@ extension RunManager {
     /// Ends a run that could not be started.
     func failStart(of run: RunID, with error: SpawnError) {
         guard !error.isShortageOfHost else { return giveBack(run, forHostError: "\(error)") }
-        if case .shell(let task)? = runs[run]?.order.spec.task, !task.effective.attached.isEmpty {
-            fitness.doubtfulDisks.insert(.runFolders)
-        }
         judgeByTrial(run, otherwise: .startFailed("\(error)"))
     }
 
@@ -58,32 +55,38 @@ extension RunManager {
 
     private func tryStart() {
         guard !exchange(&fitness.isTrying, with: true) else { return }
-        let (trial, disks) = (fitness.trial, fitness.doubtfulDisks)
+        let (trial, checksJournal) = (
+            fitness.trial, exchange(&fitness.isJournalInDoubt, with: false)
+        )
         let suspects = exchange(&fitness.suspects, with: [])
         do throws(SystemError) {
             try BlockingCalls.start { [loop, weak self] in
-                let error = trial.failure(writingTo: disks)
+                let error = trial.failure(checkingJournal: checksJournal)
                 loop.call { [weak self] in
-                    self?.assumeIsolated { $0.finishTrial(of: suspects, disks, error: error) }
+                    self?.assumeIsolated {
+                        $0.finishTrial(of: suspects, checksJournal, error: error)
+                    }
                 }
             }
         } catch {
-            schedule { $0.finishTrial(of: suspects, disks, error: "\(error)") }
+            schedule { $0.finishTrial(of: suspects, checksJournal, error: "\(error)") }
         }
     }
 
     private func finishTrial(
         of suspects: [HostFitness.Suspect],
-        _ disks: Set<TrialStart.Disk>,
+        _ wasJournalInDoubt: Bool,
         error: String?
     ) {
         fitness.isTrying = false
-        // A disk that has failed since this trial began needs one of its own.
-        let isComplete = fitness.doubtfulDisks.isSubset(of: disks)
-        if error == nil, isComplete { fitness.doubtfulDisks = [] }
-        record(hostError: error ?? (isComplete ? nil : fitness.error))
+        if error != nil, wasJournalInDoubt { fitness.isJournalInDoubt = true }
+        // A journal that has failed since this trial began needs another one.
+        record(hostError: error ?? (fitness.isJournalInDoubt ? fitness.error : nil))
         for (run, failure) in suspects {
-            handle(error.map { .declined(Reasons.endings.hostCannotStart($0)) } ?? failure, for: run)
+            handle(
+                error.map { .declined(Reasons.endings.hostCannotStart($0)) } ?? failure,
+                for: run
+            )
         }
         if !fitness.suspects.isEmpty { tryStart() }
     }

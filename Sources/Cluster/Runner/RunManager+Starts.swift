@@ -34,7 +34,7 @@ extension RunManager {
             try journal.recordIntent(order)
         } catch {
             // Without a journal entry, the run's processes could outlive the runner undetected.
-            fitness.doubtfulDisks.insert(.journal)
+            fitness.isJournalInDoubt = true
             let why = Reasons.endings.journalUnwritable("\(error)")
             return giveBack(run, forHostError: "\(error)", as: why)
         }
@@ -58,12 +58,14 @@ extension RunManager {
             throw .forbidden("not started, because earlier starts of this job hang: \(why)")
         }
         let start = StartingTask(of: order) { [loop, weak self] in
-            loop.call { [weak self] in self?.assumeIsolated { $0.handle(.startCancelled, for: run) } }
+            loop.call { [weak self] in self?.assumeIsolated { $0.handle(.startCancelled, for: run) }
+            }
         }
         do throws(SystemError) {
             try BlockingCalls.start { [loop, folders, weak self] in
                 let prepared = PreparedTask(order, at: tenantHost, folders: folders, as: start)
-                loop.call { [weak self] in self?.assumeIsolated { $0.finishStart(prepared, start) } }
+                loop.call { [weak self] in self?.assumeIsolated { $0.finishStart(prepared, start) }
+                }
             }
         } catch {
             throw .system(error)

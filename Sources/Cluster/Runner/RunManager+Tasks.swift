@@ -30,7 +30,9 @@ extension RunManager {
         var identity = HTTPIdentity()
         switch try prepared.work.get() {
         case .shell(let start):
-            if let text = start.substitution { receive(.result(Completion.interpreterResult, text)) }
+            if let text = start.substitution {
+                receive(.result(Completion.interpreterResult, text))
+            }
             return ShellRun(start, on: loop, receive: receive)
         case .container(let plan):
             // Podman refuses all work while a process that it remembers is a zombie.

@@ -8,8 +8,8 @@ internal import Workers
 
 /// Executes run orders and reports every run exactly once.
 ///
-/// A started run needs only the loop, and no thread of its own. A report is sent once every process of
-/// the run's session has ended (or survived KILL), so it can serve as proof. It is written to disk
+/// A started run needs no thread besides the loop. A report is sent once every process of the
+/// run's session has ended (or survived KILL), so it can serve as proof. It is written to disk
 /// first, and kept until ``recorded(_:)``. Output reaches the sink within 50 ms or 192 KB; a task
 /// that prints faster than the sink accepts blocks on its pipe.
 ///
@@ -158,7 +158,9 @@ package actor RunManager: EventLoopActor {
         logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
-        fitness = HostFitness(trial: TrialStart(host: host, folders: folders, dataFolder: dataFolder))
+        fitness = HostFitness(
+            trial: TrialStart(host: host, dataFolder: dataFolder)
+        )
         containers = .init(dataFolder: dataFolder, cgroups: host.cgroups, on: loop, log: log)
     }
 
@@ -192,7 +194,9 @@ package actor RunManager: EventLoopActor {
         defer { batchHosts = nil }
         var journaled = 0
         while !waiting.isEmpty {
-            if !isStopping, let time = starts.busyUntil { return schedule(at: time) { $0.startNext() } }
+            if !isStopping, let time = starts.busyUntil {
+                return schedule(at: time) { $0.startNext() }
+            }
             if journaled == 0 {
                 guard SystemClock.monotonic < end else { return schedule { $0.startNext() } }
                 journaled = max(1, journalNextCalls())
@@ -483,7 +487,7 @@ extension RunManager {
         var leaders = mailers.union(spareIDs).union(containers.processIDs)
         leaders.formUnion(PluginCredentials.processIDs)
         for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
-        // The snapshot is read on first use, which must precede this look at children being started.
+        // A snapshot is read on first use, which must precede the look at starting children.
         guard snapshot.isComplete else { return }
         leaders.formUnion(starts.tasks.values.compactMap(\.processID))
         ChildReaper.reapStrays(in: snapshot, sparing: leaders)

@@ -5,27 +5,19 @@ internal import Vocabulary
 
 /// Goes through the steps of a start that depend on the host alone; it may block.
 struct TrialStart: Sendable {
-    /// What a start may need besides a process; a trial includes it only while it is in doubt.
-    enum Disk: Sendable { case journal, runFolders }
-
     /// No program can have this path, so the child ends just before it would load one.
     private static let program = "/dev/null/trial"
 
     let host: TaskHost
-    let folders: RunFolders
     let dataFolder: String
 
-    /// Returns why the host can start no task that needs `disks`; `nil` if it can.
-    func failure(writingTo disks: Set<Disk>) -> String? {
+    /// Returns why the host can start no task; `nil` if it can.
+    func failure(checkingJournal: Bool) -> String? {
         if let shortage = CgroupHeadroom.shortage() { return shortage }
         do {
             try startProcess()
             try host.checkRule()
-            if disks.contains(.journal) { try writeBesideJournal() }
-            if disks.contains(.runFolders) {
-                let file = TaskFile(name: "trial", text: String(repeating: "\n", count: 1 << 20))
-                folders.remove(try folders.make(with: [file], for: .own))
-            }
+            if checkingJournal { try writeBesideJournal() }
             return nil
         } catch {
             return "\(error)"

@@ -12,14 +12,14 @@ package struct HeldSlots: Sendable {
         case ofWorker
     }
 
-    package private(set) var ofNode = Holdings()
-    package private(set) var ofTimers = Holdings()
-    package private(set) var ofWorkers = Holdings()
+    package private(set) var ofNode = Occupancy()
+    package private(set) var ofTimers = Occupancy()
+    package private(set) var ofWorkers = Occupancy()
 
     package init() {}
 
     /// Records that `holder` takes `count` slots, or gives them back if it is negative.
-    package mutating func add(_ count: Int, _ kind: Kind, for holder: Holdings.Holder) {
+    package mutating func add(_ count: Int, _ kind: Kind, for holder: Occupancy.Holder) {
         guard kind != .ofWorker else { return ofWorkers.add(count, for: holder) }
         ofNode.add(count, for: holder)
         if kind == .ofTimers { ofTimers.add(count, for: holder) }

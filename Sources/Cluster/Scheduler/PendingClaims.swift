@@ -49,7 +49,7 @@ struct ClaimRequest: Sendable {
     /// The worker that each item needs, if any, in the items' order.
     var needs: [WorkerRequirement?] = []
     /// The job of each item with its tenant, in the items' order.
-    var holders: [Holdings.Holder] = []
+    var holders: [Occupancy.Holder] = []
     /// The slots that the request reserves.
     var slots = HeldSlots()
     let sentAt: Moment
@@ -75,7 +75,7 @@ struct ClaimRequest: Sendable {
         about subject: Subject,
         for worker: WorkerRequirement?
     ) {
-        let holder = Holdings.Holder(item.job, of: tenant)
+        let holder = Occupancy.Holder(item.job, of: tenant)
         if let worker { workers[worker, default: 0] += item.runCount }
         slots.add(item.runCount, worker == nil ? .ofNode : .ofWorker, for: holder)
         items.append(item)

@@ -83,7 +83,9 @@ struct Ranking: Sendable {
     var workerPlacement: WorkerPlacement {
         var placement = WorkerPlacement()
         guard let own = candidates.first(where: { $0.name == me }) else { return placement }
-        let available = candidates.lazy.filter { !$0.isDraining && !$0.isRunnerUnresponsive && !$0.cannotStart }
+        let available = candidates.lazy.filter {
+            !$0.isDraining && !$0.isRunnerUnresponsive && !$0.cannotStart
+        }
         for case let cache? in caches {
             let terms = cache.key.terms
             guard let app = terms.app, !terms.allows(own), available.contains(where: terms.allows)

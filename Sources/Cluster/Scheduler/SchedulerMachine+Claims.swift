@@ -74,6 +74,9 @@ extension SchedulerMachine {
             lateAfter: settings.lateAfter,
             outages: outages.all(at: now.wall)
         )
+        if !refusedSince.isEmpty, let since = refusedSince[jobs.uid(of: slot)], since < now.wall {
+            rules.outages.append(OutagePeriod(from: since, through: now.wall))
+        }
         rules.overQuotaSince = quotaWaits.since(item.tenant)
         let (capacity, share) = capacity(in: batch, for: shared.worker, of: slot, item.tenant)
         let plan = VerdictPlan(
@@ -152,7 +155,7 @@ extension SchedulerMachine {
             free = workerWaits.capacity(for: worker, besides: reserved)
         }
         guard free > 0 else { return (0, nil) }
-        let holder = Holdings.Holder(jobs.uid(of: slot), of: tenant)
+        let holder = Occupancy.Holder(jobs.uid(of: slot), of: tenant)
         let room = room(of: slot, as: holder, free: batch.capacity, besides: batch.request.slots)
         guard room.count == 0 else { return (min(free, room.count), nil) }
         return (0, ShareWaits.Share(of: holder, room, inWorkers: worker != nil))
@@ -361,6 +364,7 @@ extension SchedulerMachine {
             measureStagger()
         }
         outages.end(.refused, at: now.wall)
+        if !refusedSince.isEmpty { for item in request.items { refusedSince[item.job] = nil } }
         updateQuotaWaits(from: outcomes, of: request.items, at: now)
         var actions: [SchedulerAction] = []
         for (index, subject) in request.subjects.enumerated() {
@@ -512,13 +516,14 @@ extension SchedulerMachine {
         }
     }
 
-    /// Removes jobs that the store refuses from a request, and retries each without delaying others.
+    /// Removes jobs that the store refuses from a request, and retries them later.
     mutating func setAside(_ uids: [UID], from id: RequestID, at now: Moment) {
         guard let request = pendingClaims.requests.first(where: { $0.id == id }) else { return }
-        let refused = pendingClaims.withdraw(Set(uids), from: id)
-        for (subject, _) in refused { hold(subject, for: Self.refusalPause, at: now) }
-        guard refused.count == request.items.count else { return }
-        outages.begin(.refused, at: request.sentAt.wall - settings.lateAfter)
+        for (subject, item) in pendingClaims.withdraw(Set(uids), from: id) {
+            hold(subject, for: Self.refusalPause, at: now)
+            let since = refusedSince[item.job] ?? request.sentAt.wall - settings.lateAfter
+            refusedSince[item.job] = since
+        }
     }
 
     /// Abandons a request, so that its jobs and triggers are evaluated again.

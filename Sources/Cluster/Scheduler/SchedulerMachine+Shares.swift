@@ -9,8 +9,8 @@ extension SchedulerMachine {
     }
 
     /// `job` as a holder of slots; `nil` if it is unknown.
-    package func holder(of job: UID) -> Holdings.Holder? {
-        jobs.plan(of: job).map { Holdings.Holder(job, of: plans.tenant(of: $0)) }
+    package func holder(of job: UID) -> Occupancy.Holder? {
+        jobs.plan(of: job).map { Occupancy.Holder(job, of: plans.tenant(of: $0)) }
     }
 
     /// How many more timers `job` may claim of `free` slots, of which timers may use `forTimers`.
@@ -20,7 +20,10 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: job), let holder = holder(of: job) else { return forTimers }
         let ofAll = room(of: slot, as: holder, free: free).count
         guard worker(of: slot) == nil else { return ofAll }
-        return min(ofAll, fairShare.room(holding: held(\.ofTimers, by: holder), free: forTimers).count)
+        return min(
+            ofAll,
+            fairShare.room(holding: held(\.ofTimers, by: holder), free: forTimers).count
+        )
     }
 
     /// How many more runs of a job may be claimed, besides those `planned` for the next claim.
@@ -28,7 +31,7 @@ extension SchedulerMachine {
     /// `free` is the number of this node's slots that are neither in use, reserved nor planned.
     func room(
         of slot: JobSlot,
-        as holder: Holdings.Holder,
+        as holder: Occupancy.Holder,
         free: Int,
         besides planned: HeldSlots = HeldSlots()
     ) -> FairShare.Room {
@@ -43,16 +46,20 @@ extension SchedulerMachine {
         let ofNode = fairShare.room(holding: own, free: workerWaits.nodeCapacity - reserved)
         guard let workers = workerWaits.allSlots(serving: need) else { return ofNode }
         let isShared = workers.haveOtherHandlers || plans.sharesHandler(plan)
+        // A poll tells of no slot that was freed since, and the job's runs may be in other workers.
         let ofWorkers = FairShare.runs(amongTenants: false, amongJobs: isShared)
-            .room(holding: own, free: workers.count - own.own)
+            .room(
+                holding: own,
+                free: max(workers.count - own.own, spareSlots(for: need) - planned.ofWorkers.total)
+            )
         return ofWorkers.count < ofNode.count ? ofWorkers : ofNode
     }
 
     /// The slots of one kind that `holder` uses, or that claims have reserved for it.
     private func held(
-        _ kind: KeyPath<HeldSlots, Holdings>,
-        by holder: Holdings.Holder
-    ) -> Holdings.Count {
+        _ kind: KeyPath<HeldSlots, Occupancy>,
+        by holder: Occupancy.Holder
+    ) -> Occupancy.Count {
         let known =
             heldSlots[keyPath: kind][holder] + reservedByTimers[keyPath: kind][holder]
             + justWon[keyPath: kind][holder]
@@ -66,7 +73,7 @@ extension SchedulerMachine {
             var released = 0
             while let item = shareWaits.queues[index].items.first {
                 if let slot = waitingJob(of: item) {
-                    let holder = Holdings.Holder(jobs.uid(of: slot), of: item.tenant)
+                    let holder = Occupancy.Holder(jobs.uid(of: slot), of: item.tenant)
                     let room = room(of: slot, as: holder, free: pendingClaims.available)
                     // The tenant's queue must not wait behind one job that has its own share.
                     let isMisplaced =

@@ -57,6 +57,8 @@ package struct SchedulerMachine: Sendable {
     /// This node's starts of sticky jobs that have not been announced yet.
     var newLastNodes: [LastNode] = []
     var outages = StoreOutages()
+    /// Since when the store has refused these jobs, for each of which it counts as unavailable.
+    var refusedSince: [UID: Instant] = [:]
     var pendingClaims = PendingClaims()
     var planClock = PlanClock()
     /// Items ready to be claimed; tenants take turns, each with its oldest item first.

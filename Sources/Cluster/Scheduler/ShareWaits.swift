@@ -13,7 +13,7 @@ struct ShareWaits: Sendable {
         let job: String?
         let isOfWorkers: Bool
 
-        init(of holder: Holdings.Holder, _ room: FairShare.Room, inWorkers: Bool) {
+        init(of holder: Occupancy.Holder, _ room: FairShare.Room, inWorkers: Bool) {
             (tenant, isOfWorkers) = (holder.tenant, inWorkers)
             job = room.isTenantFull ? nil : holder.name
         }

@@ -20,7 +20,7 @@ package func convertingErrors<Answer>(
 }
 
 /// Runs the idempotent `commit`, up to five times while the store cannot report its outcome.
-func repeatingUnknownOutcome<Answer, Failure>(
+package func repeatingUnknownOutcome<Answer, Failure>(
     if isRepeatable: Bool = true,
     _ commit: () async throws(Failure) -> Answer
 ) async throws(Failure) -> Answer {

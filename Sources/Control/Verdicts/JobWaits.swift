@@ -84,7 +84,9 @@ package struct JobWaits: Sendable {
             }
         }
         // A run in a worker takes no slot of its node.
-        let free = eligible.filter { need != nil || nodes.hasSlot(on: $0, for: name, isTimer: isTimer) }
+        let free = eligible.filter {
+            need != nil || nodes.hasSlot(on: $0, for: name, isTimer: isTimer)
+        }
         guard let first = free.first else {
             return .busySlots(nodes.slots(of: eligible[0], for: name.tenant, isTimer: isTimer))
         }

@@ -42,7 +42,7 @@ package struct NodeFacts: Sendable {
             min(running, holders[node]?.count(where: isCounted) ?? running)
         }
         func hasRoom(of free: Int, among isCounted: (Holder) -> Bool) -> Bool {
-            let held = Holdings.Count(
+            let held = Occupancy.Count(
                 own: count { isCounted($0) && $0.job == job },
                 ofTenant: count { isCounted($0) && $0.job.tenant == job.tenant }
             )

@@ -116,7 +116,8 @@ extension Member {
     fileprivate var blockingIncidentKind: Incident.Kind? {
         switch state {
         case .failed, .suspect: .nodeDown
-        case .alive: flags[.runnerUnresponsive] ? .runnerSilent : flags[.cannotStart] ? .checkFailed : nil
+        case .alive:
+            flags[.runnerUnresponsive] ? .runnerSilent : flags[.cannotStart] ? .checkFailed : nil
         case .left: nil
         }
     }

@@ -301,9 +301,15 @@ package struct OfferMachine: Sendable {
     /// The slots of the open polls, followed by those of the other workers that take runs.
     package var slots: [WorkerSlots] {
         let busy = workers.filter { $1.poll == nil && $1.capacity != nil && !$1.isLeaving }
-        return openPolls.map { id, slots in modified(slots) { $0.capacity = workers[id]?.capacity } }
+        return openPolls.map { id, slots in modified(slots) { $0.capacity = workers[id]?.capacity }
+        }
             + busy.filter { !isDrained($0.key) }.map { id, worker in
-                let none = WorkerSlots(app: id.app, build: id.build, handlers: worker.handlers, free: 0)
+                let none = WorkerSlots(
+                    app: id.app,
+                    build: id.build,
+                    handlers: worker.handlers,
+                    free: 0
+                )
                 return modified(none) { ($0.capacity, $0.isPolling) = (worker.capacity, false) }
             }
     }

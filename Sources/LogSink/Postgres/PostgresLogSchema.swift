@@ -50,7 +50,11 @@ struct PostgresLogSchema {
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]
         try connection.configure(schema: schema, settings: settings, until: deadline)
-        if try has(PostgresLogInventory.marker), try has("log_use"), try storedVersion() == Self.version { return }
+        if try has(PostgresLogInventory.marker), try has("log_use"),
+            try storedVersion() == Self.version
+        {
+            return
+        }
         // A process that waits here while another creates the tables does not create them again.
         let lock = "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))"
         _ = try connection.run([.begin, .once(lock, [.text(schema)])], until: deadline)

@@ -62,7 +62,9 @@ actor PostgresLogUpkeep {
         try await countNewLogs(after: settled, in: round)
         try await audit(after: audited, in: round)
         var expired = 0
-        while round.hasTime, case let logs = try find(Inventory.expiredLogs, [round.now]), !logs.isEmpty {
+        while round.hasTime, case let logs = try find(Inventory.expiredLogs, [round.now]),
+            !logs.isEmpty
+        {
             expired += try await remove(logs, in: round)
         }
         var shares = LogShares(try uses(ifOver: policy.totalBytes), limit: policy.totalBytes)

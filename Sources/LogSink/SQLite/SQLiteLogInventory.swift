@@ -63,7 +63,9 @@ struct SQLiteLogInventory {
                     return .init(id: id, job: job, bytes: $0.integer(2), closedAt: $0.integer(3))
                 }
             }
-            if case let chosen = shares.choose(among: logs), !chosen.isEmpty { return chosen.map(\.id) }
+            if case let chosen = shares.choose(among: logs), !chosen.isEmpty {
+                return chosen.map(\.id)
+            }
         }
         return []
     }

@@ -15,7 +15,8 @@ extension Problem {
     /// Creates the refusal that corresponds to a store error.
     package init(_ error: StoreError) {
         switch error {
-        case .unavailable, .refused, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed, .anotherStore,
+        case .unavailable, .refused, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed,
+            .anotherStore,
             .corrupt, .incompatible:
             self = Problems.objects.storeUnavailable(error.description)
         case .ledgerChanged: self = .concurrentChange

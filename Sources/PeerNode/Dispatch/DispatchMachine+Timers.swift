@@ -185,7 +185,8 @@ extension DispatchMachine {
             let unrecorded = timers.unrecordedSlowCalls[job]?.count ?? 0
             let spare = need.map(scheduler.spareSlots(for:)) ?? min(free, forTimers) - unrecorded
             let capacity =
-                spare > 0 ? min(spare, scheduler.timerRoom(of: job, free: free, forTimers: forTimers)) : 0
+                spare > 0
+                ? min(spare, scheduler.timerRoom(of: job, free: free, forTimers: forTimers)) : 0
             let deadline = capacity > 0 ? batchDeadline(of: job, free: capacity, at: now) : nil
             guard capacity > 0, deadline == nil else {
                 if let deadline { wake = min(deadline, wake ?? deadline) }
@@ -309,7 +310,10 @@ extension DispatchMachine {
         for grant in outcome.grants {
             timers.runs[grant.run] = job
             let (spec, tenant) = (definition.spec, definition.name.tenant)
-            open(grant.run, as: OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain))
+            open(
+                grant.run,
+                as: OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain)
+            )
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
         var localTimes: [Instant: LocalTime] = [:]

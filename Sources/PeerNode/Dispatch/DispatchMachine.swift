@@ -459,7 +459,10 @@ package struct DispatchMachine: Sendable {
         // An order does not say whether other jobs run after this one, so assume that some do.
         let lane = CommitLane.flows(tenant: order.name.tenant)
         let tenant = order.name.tenant
-        open(grant.run, as: OpenRun(grant, of: order.spec, in: tenant, by: order.session, lane: lane))
+        open(
+            grant.run,
+            as: OpenRun(grant, of: order.spec, in: tenant, by: order.session, lane: lane)
+        )
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
     }
 

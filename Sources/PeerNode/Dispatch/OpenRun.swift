@@ -1,13 +1,14 @@
 // What a node remembers of a run between its claim and its end.
 
 internal import LockLease
+internal import Manifests
 internal import Runner
 internal import Scheduler
 internal import Vocabulary
 
 /// A run that this node has won, with the settings that its completion needs.
 struct OpenRun {
-    let holder: Holdings.Holder
+    let holder: Occupancy.Holder
     let slot: HeldSlots.Kind
     let isApproval: Bool
     private let session: SessionID
@@ -25,7 +26,7 @@ struct OpenRun {
         lane: CommitLane
     ) {
         let kind = spec?.task.kind
-        holder = Holdings.Holder(grant.key.job, of: tenant)
+        holder = Occupancy.Holder(grant.key.job, of: tenant)
         slot = kind == .worker ? .ofWorker : grant.cause.timer == nil ? .ofNode : .ofTimers
         isApproval = kind == .approval
         self.session = session

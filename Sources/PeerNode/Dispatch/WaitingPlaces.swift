@@ -7,16 +7,16 @@ internal import Vocabulary
 /// A run for which its job's share has no room keeps its slot until it has.
 struct WaitingPlaces: Sendable {
     private let limit: Int
-    private var placed: [RunID: Holdings.Holder] = [:]
-    private var held = Holdings()
+    private var placed: [RunID: Occupancy.Holder] = [:]
+    private var held = Occupancy()
     /// The runs that have no place yet, oldest first.
-    private var queued: [(run: RunID, holder: Holdings.Holder)] = []
+    private var queued: [(run: RunID, holder: Occupancy.Holder)] = []
 
     init(limit: Int) { self.limit = limit }
 
     func has(_ run: RunID) -> Bool { placed[run] != nil }
 
-    mutating func add(_ run: RunID, of holder: Holdings.Holder) {
+    mutating func add(_ run: RunID, of holder: Occupancy.Holder) {
         guard limit > 0, !has(run), !queued.contains(where: { $0.run == run }) else { return }
         queued.append((run, holder))
     }

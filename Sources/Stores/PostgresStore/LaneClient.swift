@@ -250,11 +250,13 @@ final class LaneClient {
         do { return try work() } catch { throw storeError(QueryFailure(error)) }
     }
 
-    /// Converts `failure`; with `isSplit`, the caller tries the rest of its batch without a locked row.
+    /// Converts `failure`; with `isSplit`, the caller tries again without a locked row.
     func storeError(_ failure: QueryFailure, isSplit: Bool = false) -> StoreError {
         switch failure {
         case .conflict(let error):
-            return .unavailable("gave up after repeated conflicts with other writers: \(error.message)")
+            return .unavailable(
+                "gave up after repeated conflicts with other writers: \(error.message)"
+            )
         case .blocked(let error):
             let why = shared.stuckLock.recordTimeout(find: describeLockHolder) ?? error.message
             return isSplit ? .refused(why) : .unavailable(why)

@@ -67,7 +67,9 @@ extension PostgresLeaseStore {
         }
         var split = BatchSplit<TimerOrder, TimerOutcome>(batch.map(\.order))
         while let part = split.next {
-            split.record(Result { () throws(StoreError) in try execute(part, until: client.deadline()) })
+            split.record(
+                Result { () throws(StoreError) in try execute(part, until: client.deadline()) }
+            )
         }
         waitingOrders.withLock { $0.settle(batch, as: split.outcomes) }
         guard let result = waitingOrders.withLock({ $0.takeResult(of: ticket) }) else {

@@ -30,7 +30,8 @@ package enum SharedStore {
             log.info("store.opened", ["id": identity.id, "head": "\(identity.head.revision)"])
         } catch {
             switch error {
-            case .unavailable, .refused, .unknown, .full: log.warning("store.away", ["error": "\(error)"])
+            case .unavailable, .refused, .unknown, .full:
+                log.warning("store.away", ["error": "\(error)"])
             // Keep running, so that this member can continue once an operator accepts the rollback.
             case .historyRegressed: log.error("store.refused", ["error": "\(error)"])
             case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,

@@ -2,7 +2,7 @@
 
 internal import Dispatch
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
 
 /// Gives each call an idle thread or a new one, so that no call waits for another.
 ///

@@ -15,17 +15,21 @@ package enum CgroupHeadroom {
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
             // Version 2 has one tree, which has no name.
             guard fields.count == 3, ["", "memory", "pids"].contains(fields[1]) else { continue }
-            let (tree, steps) = (root + "/sys/fs/cgroup/\(fields[1])", fields[2].split(separator: "/"))
+            let (tree, steps) = (
+                root + "/sys/fs/cgroup/\(fields[1])", fields[2].split(separator: "/")
+            )
             for depth in (0...steps.count).reversed() {
                 let folder = ([Substring(tree)] + steps.prefix(depth)).joined(separator: "/")
                 let name = "/" + steps.prefix(depth).joined(separator: "/")
                 if fields[1] != "memory", let limit = reachedProcessLimit(in: folder) {
                     return "the cgroup \(name) has reached its limit of \(limit) processes"
                 }
-                if fields[1] != "pids", let limit = reachedMemoryLimit(in: folder, isFirstVersion: !fields[1].isEmpty),
+                if fields[1] != "pids",
+                    let limit = reachedMemoryLimit(in: folder, isFirstVersion: !fields[1].isEmpty),
                     number("SwapFree:", in: root + "/proc/meminfo") == 0
                 {
-                    return "the cgroup \(name) has reached its limit of \(limit >> 20) MiB of memory"
+                    return
+                        "the cgroup \(name) has reached its limit of \(limit >> 20) MiB of memory"
                 }
             }
         }

@@ -2,7 +2,7 @@
 
 internal import Glibc
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
 
 /// Writes lines on another thread, and drops those that exceed its buffer.
 package final class LogQueue: Sendable {

@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 /// Why a child could not be started; nothing has run then.
 package enum SpawnError: Error, Equatable, Sendable {

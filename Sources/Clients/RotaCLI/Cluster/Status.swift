@@ -52,7 +52,8 @@ struct Status: CommandHandler {
             .map { "\($1) of \($0)" }.joined(separator: ", ")
         let facts = [
             "\(cluster.aliveNodes) of \(cluster.allNodes) nodes alive", cluster.jobs.counted("job"),
-            "revision \(cluster.revision)", "\(cluster.running) running" + (busiest.isEmpty ? "" : " (\(busiest))"),
+            "revision \(cluster.revision)",
+            "\(cluster.running) running" + (busiest.isEmpty ? "" : " (\(busiest))"),
         ]
         let isAllGood = cluster.aliveNodes == cluster.allNodes && isHealthy && hasTenant
         return settings.styler.apply(.bold, location.joined(separator: " @ ").sanitized) + "    "

@@ -78,12 +78,16 @@ struct KillCommands: CommandHandler {
         // Programs get a list, even of one run.
         var report = ChangeReport(of: 0, session)
         defer { report.finish() }
-        let (body, deadline) = (KillRequest { $0.grace = given.duration(Self.grace) }, session.deadline())
+        let (body, deadline) = (
+            KillRequest { $0.grace = given.duration(Self.grace) }, session.deadline()
+        )
         for run in runs {
             let ordered = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
             report.add("kill requested for run \(run.id)", object: ordered.value, as: run.title)
         }
-        session.printNote("Waiting work of the job may start now. To prevent that: rota job pause \(job.sanitized)")
+        session.printNote(
+            "Its waiting work may start now. To prevent that: rota job pause \(job.sanitized)"
+        )
         guard given.flag("wait") else { return }
         try await requireEnds(of: runs.map(\.id), deadline)
     }

@@ -31,7 +31,7 @@ package enum ShareParty: Sendable {
     }
 
     /// The key in the share table; non-tenant groups contain `*`, which no tenant name does.
-    var holder: Holdings.Holder {
+    var holder: Occupancy.Holder {
         switch self {
         case .caller(let principal, let tenant):
             // Not every route has checked that the tenant which a request names is the caller's.

@@ -13,7 +13,7 @@ package struct ShareTable: Sendable {
     }
 
     package let slots: Int
-    private var held = Holdings()
+    private var held = Occupancy()
 
     init(slots: Int) { self.slots = slots }
 
@@ -23,7 +23,7 @@ package struct ShareTable: Sendable {
     package var callerLimit: Int { FairShare.connections.limits(of: slots).holder }
 
     /// Gives `holder` one more slot, or returns the reason for refusing.
-    mutating func acquire(for holder: Holdings.Holder) -> Exhausted? {
+    mutating func acquire(for holder: Occupancy.Holder) -> Exhausted? {
         let count = held[holder]
         let room = FairShare.connections.room(holding: count, free: slots - held.total)
         guard room.count > 0 else {
@@ -33,5 +33,5 @@ package struct ShareTable: Sendable {
         return nil
     }
 
-    mutating func release(for holder: Holdings.Holder) { held.add(-1, for: holder) }
+    mutating func release(for holder: Occupancy.Holder) { held.add(-1, for: holder) }
 }

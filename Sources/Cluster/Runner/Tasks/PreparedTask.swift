@@ -2,6 +2,7 @@
 
 internal import HTTPClient
 internal import LockLease
+internal import LogSink
 internal import Platform
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // What stands for a task while another thread prepares and starts it.
 
+internal import LockLease
 internal import Platform
 internal import Synchronization
 internal import Vocabulary

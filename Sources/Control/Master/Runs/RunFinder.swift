@@ -74,7 +74,9 @@ struct RunFinder {
     private func runningTimers() async throws(Problem) -> [RunRecord] {
         guard filter.states.contains(where: \.isOpen) else { return [] }
         let runs = try await master.withStore { [filter] store in
-            guard let job = filter.job else { return try await store.openTimerRuns(in: filter.tenant) }
+            guard let job = filter.job else {
+                return try await store.openTimerRuns(in: filter.tenant)
+            }
             return try await store.openTimerRuns(of: job)
         }
         return runs.filter { run in

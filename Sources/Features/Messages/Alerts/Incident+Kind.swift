@@ -104,11 +104,14 @@ extension Incident.Kind {
     var settleTime: Duration { subject == .member || self == .storeTrouble ? .seconds(60) : .zero }
 
     /// Whether an alert of this kind inhibits its recipients' alerts for the affected jobs.
-    var inhibitsJobAlerts: Bool { [.nodeDown, .runnerSilent, .checkFailed, .noWorker].contains(self) }
+    var inhibitsJobAlerts: Bool {
+        [.nodeDown, .runnerSilent, .checkFailed, .noWorker].contains(self)
+    }
 
     /// How long dependent incidents wait for a cause of this kind to be detected.
     var detectionDelay: Duration {
-        [.noWorker: .seconds(75), .checkFailed: .seconds(45), .nodeDown: .seconds(15)][self] ?? .zero
+        [.noWorker: .seconds(75), .checkFailed: .seconds(45), .nodeDown: .seconds(15)][self]
+            ?? .zero
     }
 
     /// The kinds that subsume this one when they have the same subject.

@@ -28,7 +28,7 @@ package final class EndingReasons: Catalogue {
     )
     package let startAwaitsUser = PlainSentence(
         "start-awaits-user",
-        "its start is held up by the lookup of its user"
+        "its start is waiting for the lookup of its user"
     )
     package let pullFailed = Sentence<String, String>(
         "pull-failed",

@@ -31,7 +31,7 @@ package struct FairShare: Equatable, Sendable {
     }
 
     /// The room for a holder that has `held`, while `free` places are not in use.
-    package func room(holding held: Holdings.Count, free: Int) -> Room {
+    package func room(holding held: Occupancy.Count, free: Int) -> Room {
         let ofTenant =
             amongTenants ? share(of: free + held.ofTenant, leavesOne: true) - held.ofTenant : free
         let own = share(of: ofTenant + held.own, leavesOne: amongHolders) - held.own

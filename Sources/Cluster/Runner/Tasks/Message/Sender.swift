@@ -65,7 +65,9 @@ struct Sender: Sendable {
             return (channel, identity)
         }
         let (spec, message) = (delivery.channel.spec, delivery.message)
-        guard spec.authorities != nil || spec.secretReferences.values.contains(where: { $0.storedName == nil })
+        guard
+            spec.authorities != nil
+                || spec.secretReferences.values.contains(where: { $0.storedName == nil })
         else { return try read() }
         let subject = "the files of the channel \(message.address.channel) in \(message.tenant)"
         return try await BlockingCalls.read(subject, within: Self.fileTimeout, read)

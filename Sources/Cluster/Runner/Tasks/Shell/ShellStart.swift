@@ -39,7 +39,8 @@ struct ShellStart: Sendable {
             let other = Self.alternativesOnPath(to: task).first(where: canStart)
                 ?? (task.isRunByShell ? written : nil)
         {
-            substitution = "\(other.executable), since this host lacks or forbids \(task.executable)"
+            substitution =
+                "\(other.executable), since this host lacks or forbids \(task.executable)"
             task = other
         }
         start.waitForUser()

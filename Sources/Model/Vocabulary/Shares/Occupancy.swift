@@ -1,7 +1,7 @@
 // Who holds the places of a shared resource.
 
 /// Counts places by tenant, and by the tenant's jobs or callers; ``FairShare`` judges the counts.
-package struct Holdings: Sendable {
+package struct Occupancy: Sendable {
     package struct Holder: Hashable, Sendable {
         package let tenant: String
         /// What identifies the job or the caller.
