@@ -46,6 +46,7 @@ SLOWEST = (
     "test_faults.py",
     "test_growth.py",
     "test_guides.py::test_examples",
+    "test_isolation.py::test_bystanders_of[runs_in_workers_taken]",
     "test_job_history.py",
     "test_kubeconfig.py",
     "test_limits.py",

@@ -1,4 +1,4 @@
-"""A worker with the default number of slots, one handler that never returns, and one that does a bystander's work."""
+"""A worker with `SLOTS` slots or the default, one handler that never returns, and one that does a bystander's work."""
 
 import os
 import threading
@@ -6,7 +6,7 @@ from datetime import datetime
 
 from rota_worker import Run, Worker
 
-worker = Worker("app")
+worker = Worker("app", slots=int(os.environ["SLOTS"])) if "SLOTS" in os.environ else Worker("app")
 
 
 @worker.on("hang")

@@ -34,13 +34,26 @@ class Scene:
         self.bystanders += [Bystander(self.cluster, tenant) for tenant in ("default", "bank")]
         eventually(lambda: all(bystander.times() for bystander in self.bystanders), what="the bystanders run")
 
+    def begin_with_worker(self, **settings: str) -> None:
+        """Begins with a third bystander, which shares a worker with the offender."""
+        cluster = self.cluster
+        settings |= {"ROTA_TOKEN": cluster.worker_token("app"), "ROTA_URL": cluster.url_of("n1")}
+        settings |= {"PYTHONPATH": str(ROOT / "clients/python"), "EFFECTS": str(cluster.folder / "default-note.effects")}
+        program = [sys.executable, "-B", str(ROOT / "testnet/trials/e2e/hanging_worker.py")]
+        worker = self.stack.enter_context(subprocess.Popen(program, env=settings))
+        self.stack.callback(worker.kill)
+        self.bystanders.append(Bystander(cluster, "default", "note", {"worker": {"app": "app", "handler": "note"}}))
+        self.begin()
+
     def start(self, job: str = "hog", **spec: object) -> None:
         self.cluster.add({job: spec})
         self.cluster.ask("POST", f"jobs/{job}/runs")
 
     def set_timers(self, count: int, **spec: object) -> None:
         self.cluster.add({"hog": spec | {"timers": {}}})
-        self.cluster.ask("POST", "jobs/hog/timers:batch", {"items": [{"key": str(number), "in": "0s"} for number in range(count)]})
+        timers = [{"key": str(number), "in": "0s"} for number in range(count)]
+        for first in range(0, count, 1000):
+            self.cluster.ask("POST", "jobs/hog/timers:batch", {"items": timers[first : first + 1000]})
 
     def running(self) -> list[Document]:
         return [run for run in self.cluster.all("runs", state="running") if run["job"].startswith("hog")]
@@ -119,17 +132,17 @@ def calls_that_hang(scene: Scene) -> list[str]:
 
 
 def handlers_that_hang(scene: Scene) -> list[str]:
-    cluster = scene.cluster
-    settings = {"ROTA_TOKEN": cluster.worker_token("app"), "ROTA_URL": cluster.url_of("n1"), "PYTHONPATH": str(ROOT / "clients/python")}
-    settings["EFFECTS"] = str(cluster.folder / "default-note.effects")
-    program = [sys.executable, "-B", str(ROOT / "testnet/trials/e2e/hanging_worker.py")]
-    worker = scene.stack.enter_context(subprocess.Popen(program, env=settings))
-    scene.stack.callback(worker.kill)
-    scene.bystanders.append(Bystander(cluster, "default", "note", {"worker": {"app": "app", "handler": "note"}}))
-    scene.begin()
+    scene.begin_with_worker()
     scene.set_timers(20, worker={"app": "app", "handler": "hang"})
     scene.await_running(3)
     return ["hog", "in the job's share"]
+
+
+def runs_in_workers_taken(scene: Scene) -> list[str]:
+    scene.begin_with_worker(SLOTS="5000")
+    scene.set_timers(4500, worker={"app": "app", "handler": "hang"})
+    eventually(lambda: scene.cluster.ask("GET", "cluster")["running"] >= 3500 or time.sleep(1), 300, "the offender has its runs")
+    return ["of hog"]
 
 
 def approvals_taken(scene: Scene) -> list[str]:
@@ -230,7 +243,7 @@ def a_refused_job(scene: Scene) -> list[str]:
 
 ON_SQLITE = [
     log_space_taken, handlers_that_hang, a_log_that_nobody_reads, approvals_taken, slots_taken_by_shards, slots_taken_by_a_tenant,
-    timer_slots_that_hang, calls_that_hang, paths_that_hang, lookups_that_hang,
+    timer_slots_that_hang, calls_that_hang, paths_that_hang, lookups_that_hang, runs_in_workers_taken,
 ]
 ON_POSTGRES = [a_locked_job, a_refused_job, a_locked_timer]
 ROWS = [(row, "postgres") for row in ON_POSTGRES] + [(row, "sqlite") for row in ON_SQLITE]
