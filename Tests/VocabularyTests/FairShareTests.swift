@@ -38,6 +38,17 @@ import Vocabulary
         #expect(held.total <= places)
     }
 
+    @Test(arguments: [48, 64, 256, 1_000])
+    func `leaves a place for both if a second tenant appears while a job has all`(places: Int) {
+        var held = Occupancy()
+        let alone = FairShare.runs(amongTenants: false, amongJobs: true)
+        _ = fill(places, for: .init(tenant: "a", name: "hog"), in: &held, by: alone)
+        #expect(fill(places, for: .init(tenant: "a", name: "hog"), in: &held) == 0)
+        #expect(fill(places, for: .init(tenant: "a", name: "x"), in: &held) == 1)
+        #expect(fill(places, for: .init(tenant: "a", name: "x"), in: &held) == 0)
+        #expect(fill(places, for: .init(tenant: "b", name: "x"), in: &held) > 0)
+    }
+
     @Test func `moves to those who have less as places are freed`() {
         var held = Occupancy()
         let holders = ["a", "b"].map { Occupancy.Holder(tenant: $0, name: "x") }

@@ -5,6 +5,8 @@
 /// A tenant may hold what the other tenants leave, except for a reserve. The same holds for each
 /// holder within its tenant's share. Shares therefore shrink as others take more, and no holder
 /// gets the last place unless it has none. Nothing is taken away from a holder beyond its share.
+/// A job may therefore hold all of a share that has shrunk, so the first place of another job may
+/// come from the reserve of the other tenants, down to half of it.
 ///
 /// - SeeAlso: Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
 ///   Switches", 1998.
@@ -17,28 +19,37 @@ package struct FairShare: Equatable, Sendable {
     }
 
     /// The rule for connections, which callers can multiply at no cost: half is the reserve.
-    package static let connections = Self(divisor: 2, amongTenants: true, amongHolders: true)
+    package static let connections = Self(
+        divisor: 2,
+        amongTenants: true,
+        amongHolders: true,
+        lendsReserve: false
+    )
 
     private let divisor: Int
     private let amongTenants: Bool
     private let amongHolders: Bool
+    private let lendsReserve: Bool
 
     /// The rule for the places of runs, of which a sixteenth is the reserve.
     ///
     /// An only tenant leaves no reserve, and an only job none of fewer than 16 places.
     package static func runs(amongTenants: Bool, amongJobs: Bool) -> Self {
-        Self(divisor: 16, amongTenants: amongTenants, amongHolders: amongJobs)
+        Self(divisor: 16, amongTenants: amongTenants, amongHolders: amongJobs, lendsReserve: true)
     }
 
     /// The room for a holder that has `held`, while `free` places are not in use.
     package func room(holding held: Occupancy.Count, free: Int) -> Room {
         let ofTenant =
             amongTenants ? share(of: free + held.ofTenant, leavesOne: true) - held.ofTenant : free
+        if ofTenant <= 0, lendsReserve, free > max(1, (free + held.ofTenant) / divisor / 2) {
+            return Room(count: held.own == 0 ? 1 : 0, isTenantFull: false)
+        }
         let own = share(of: ofTenant + held.own, leavesOne: amongHolders) - held.own
         return Room(count: max(0, own), isTenantFull: ofTenant <= 0)
     }
 
-    /// The most that one tenant can hold of `places`, and the most that one holder can.
+    /// The share of one tenant in `places`, and that of one holder, if the others hold nothing.
     package func limits(of places: Int) -> (tenant: Int, holder: Int) {
         let tenant = amongTenants ? share(of: places, leavesOne: true) : places
         return (tenant, share(of: tenant, leavesOne: amongHolders))
