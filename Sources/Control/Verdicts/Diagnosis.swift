@@ -28,7 +28,7 @@ package struct Diagnosis: Equatable, Sendable {
         /// The one node that may run this shard is not eligible.
         case ineligibleOwner(NodeName, Reason?)
         case busySlots(SlotUse)
-        case busyWorkers(app: String, handler: String)
+        case busyWorkers(app: String, handler: String, holders: [Reason])
         /// Earlier times of the same backfill have yet to start.
         case earlierBackfill
         case missingPing
@@ -72,7 +72,8 @@ package struct Diagnosis: Equatable, Sendable {
         case .noWorker(let app): return waits.awaitsWorker(app)
         case .noBuild(let app, let build): return waits.awaitsBuild(app, build)
         case .busySlots(let use): return use.reason
-        case .busyWorkers(let app, let handler): return waits.awaitsFreeWorker(app, handler)
+        case .busyWorkers(let app, let handler, let holders):
+            return waits.awaitsFreeWorker(app, handler, holders)
         case .earlierBackfill: return ClaimRefusal.othersFirst.reason(for: start)
         case .missingPing: return waits.awaitsPing()
         case .ineligibleOwner(let node, let why), .unclaimed(let node, let why):

@@ -99,8 +99,9 @@ package struct JobWaits: Sendable {
             return .refused(.poolRate(pool, rate, until: end))
         }
         // Only a node knows its workers' free slots, and it claims as soon as there is one.
-        return need.map { .busyWorkers(app: $0.app.name, handler: $0.handler) }
-            ?? .unclaimed(first, error: nil)
+        guard let need else { return .unclaimed(first, error: nil) }
+        let holders = nodes.holders(ofWorkersOf: need.app)
+        return .busyWorkers(app: need.app.name, handler: need.handler, holders: holders)
     }
 
     private func since(of work: Diagnosis.Work) -> Instant {

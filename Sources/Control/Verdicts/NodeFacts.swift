@@ -20,6 +20,8 @@ package struct NodeFacts: Sendable {
     package var failedChecks: [FailedCheck] = []
     /// The runs that take slots, for the nodes for which they were read.
     package var holders: [NodeName: [Holder]] = [:]
+    /// The runs in the workers of each app, at the nodes for which they were read.
+    package var workerRuns: [AppName: [Holder]] = [:]
     /// Whether the reader may learn the names of other jobs; an app's token may not.
     package var namesJobs = true
     /// Whether several tenants have jobs, and so leave slots to each other.
@@ -60,21 +62,31 @@ package struct NodeFacts: Sendable {
         let isShare = isTimer && load.running < load.slots
         let forTimers = TimerUsage.share(of: Int(load.slots))
         let runs = (holders[node] ?? []).filter { $0.isTimer || !isShare }
-        let own = Dictionary(grouping: runs.filter { $0.job.tenant == tenant }, by: \.job.name)
-        let largest = own.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
-        let named = largest.prefix(namesJobs ? 3 : 0)
-        let rest = largest.dropFirst(named.count).map(\.value.count).reduce(0, +)
-        let foreign = runs.count { $0.job.tenant != tenant }
-        let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }
         return SlotUse(
             node: node,
             slots: Int(load.slots),
             timerShare: isShare ? forTimers : nil,
             hasReserve: load.running < load.slots
                 && !(isTimer && min(runs.count, Int(load.running)) >= forTimers),
-            holders: named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
-                + others.map { Reasons.waits.slotsOfOthers($1, $0) }
+            holders: summary(of: runs, for: tenant)
         )
+    }
+
+    /// Who holds the slots of the workers of `app`.
+    func holders(ofWorkersOf app: AppName) -> [Reason] {
+        summary(of: workerRuns[app] ?? [], for: app.tenant)
+    }
+
+    /// The number of `runs` of the jobs that have most, and of the rest.
+    private func summary(of runs: [Holder], for tenant: String) -> [Reason] {
+        let own = Dictionary(grouping: runs.filter { $0.job.tenant == tenant }, by: \.job.name)
+        let largest = own.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
+        let named = largest.prefix(namesJobs ? 3 : 0)
+        let rest = largest.dropFirst(named.count).map(\.value.count).reduce(0, +)
+        let foreign = runs.count { $0.job.tenant != tenant }
+        let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }
+        return named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
+            + others.map { Reasons.waits.slotsOfOthers($1, $0) }
     }
 
     /// The problem that `node` has reported of its work with the store or its disk, if any.

@@ -63,7 +63,7 @@ package struct WaitReader {
             }
         }
         if case let full = Set(all.flatMap(\.fullNodes)), !full.isEmpty {
-            nodes.holders = try await holders(on: full)
+            try await readHolders(on: full, into: &nodes)
             nodes.hasSeveralTenants = try await hasSeveralTenants()
         }
         return Dictionary(all.map { waits in (waits.uid, modified(waits) { $0.nodes = nodes }) }) {
@@ -82,22 +82,26 @@ package struct WaitReader {
         }
     }
 
-    /// The runs that take slots of `nodes`.
-    private func holders(
-        on nodes: Set<NodeName>
-    ) async throws(Problem) -> [NodeName: [NodeFacts.Holder]] {
+    /// Adds the runs that take slots of `nodes`, or of their workers, to `facts`.
+    private func readHolders(
+        on nodes: Set<NodeName>,
+        into facts: inout NodeFacts
+    ) async throws(Problem) {
         let runs = try await convertingErrors {
             var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
             for node in nodes { runs += try await store.openRuns { $0.node = node } }
             return runs
         }
-        var exempt: Set<UID> = []
-        for job in Set(runs.map(\.key.job)) {
-            let kind = try await replica.jobSpec(of: job)?.task.kind
-            if kind == .worker || kind == .approval { exempt.insert(job) }
+        for (job, runs) in Dictionary(grouping: runs, by: \.key.job) {
+            let task = try await replica.jobSpec(of: job)?.task
+            for run in runs {
+                if let task, let need = WorkerRequirement(of: task, in: run.name.tenant) {
+                    facts.workerRuns[need.app, default: []].append(NodeFacts.Holder(run))
+                } else if task?.kind != .approval {
+                    facts.holders[run.node, default: []].append(NodeFacts.Holder(run))
+                }
+            }
         }
-        return Dictionary(grouping: runs.filter { !exempt.contains($0.key.job) }, by: \.node)
-            .mapValues { $0.map(NodeFacts.Holder.init) }
     }
 }
 
@@ -107,7 +111,10 @@ extension JobWaits {
         let other: Diagnosis.Work =
             job.spec.timers == nil ? .scheduledTime(now) : .timers(since: now)
         let lacksSlot = ([other] + store.starts.map { .start($0.trigger) }).contains {
-            if case .busySlots = diagnosis(of: $0).obstacle { true } else { false }
+            switch diagnosis(of: $0).obstacle {
+            case .busySlots, .busyWorkers: true
+            default: false
+            }
         }
         return lacksSlot ? placement.eligible : []
     }

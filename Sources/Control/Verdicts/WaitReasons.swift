@@ -82,9 +82,12 @@ package final class WaitReasons: Catalogue {
         "slots-of-others",
         "other [[{is_foreign}tenants||jobs]]: {count}"
     )
-    package let awaitsFreeWorker = Sentence<String, String>(
+    package let awaitsFreeWorker = Sentence<String, String, [Reason]>(
         "awaits-free-worker",
-        "for a worker of {app} that has the handler {handler} and a free slot in the job's share"
+        """
+        for a worker of {app} that has the handler {handler} and a free slot in the job's \
+        share[[ (held by {holders})]]
+        """
     )
     package let awaitsPoolTurn = Sentence<String, Int>(
         "awaits-pool-turn",

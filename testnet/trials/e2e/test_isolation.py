@@ -108,6 +108,13 @@ def slots_taken_by_shards(scene: Scene) -> list[str]:
     return ["of hog"]
 
 
+def slots_taken_before_a_tenant_appears(scene: Scene) -> list[str]:
+    scene.start(shell=FOR_EVER, shards=100)
+    scene.await_running(60)
+    scene.begin()
+    return ["of hog"]
+
+
 def slots_taken_by_a_tenant(scene: Scene) -> list[str]:
     scene.begin()
     del scene.bystanders[0]
@@ -135,7 +142,7 @@ def handlers_that_hang(scene: Scene) -> list[str]:
     scene.begin_with_worker()
     scene.set_timers(20, worker={"app": "app", "handler": "hang"})
     scene.await_running(3)
-    return ["hog", "in the job's share"]
+    return ["hog", "in the job's share (held by hog: 3"]
 
 
 def runs_in_workers_taken(scene: Scene) -> list[str]:
@@ -243,7 +250,7 @@ def a_refused_job(scene: Scene) -> list[str]:
 
 ON_SQLITE = [
     log_space_taken, handlers_that_hang, a_log_that_nobody_reads, approvals_taken, slots_taken_by_shards, slots_taken_by_a_tenant,
-    timer_slots_that_hang, calls_that_hang, paths_that_hang, lookups_that_hang, runs_in_workers_taken,
+    slots_taken_before_a_tenant_appears, timer_slots_that_hang, calls_that_hang, paths_that_hang, lookups_that_hang, runs_in_workers_taken,
 ]
 ON_POSTGRES = [a_locked_job, a_refused_job, a_locked_timer]
 ROWS = [(row, "postgres") for row in ON_POSTGRES] + [(row, "sqlite") for row in ON_SQLITE]

@@ -49,8 +49,10 @@ enum MemberTable {
     private static func runs(_ member: MemberView) -> String {
         guard member.role != .master else { return "-" }
         guard let load = member.load else { return "\(member.openRuns)" }
-        guard member.openRuns > load.slots else { return "\(member.openRuns)/\(load.slots)" }
-        return "\(load.running)/\(load.slots)+\(max(0, member.openRuns - load.running))"
+        guard member.openRuns >= load.slots, member.openRuns > load.running else {
+            return "\(member.openRuns)/\(load.slots)"
+        }
+        return "\(load.running)/\(load.slots)+\(member.openRuns - load.running)"
     }
 
     /// Returns how many revisions the member's copy of the job list lags.

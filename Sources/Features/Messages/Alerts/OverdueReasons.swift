@@ -15,18 +15,19 @@ package final class OverdueReasons: Catalogue {
         why {job} --at {time}
         """
     )
-    package let kill = Sentence<RunID, String, Instant?>(
+    package let kill = Sentence<RunID, String, Instant?, String?>(
         "overdue-kill",
         """
-        run {run} has still not ended after a kill request; \
-        see rota why {job}[[ --at {time}]]
+        run {run} has still not ended after a kill request; see rota why {job}[[ --at {time}]]\
+        [[. A handler that hangs ends only with its process: restart that worker of {app}]]
         """
     )
-    package let timeout = Sentence<RunID, String, Instant?>(
+    package let timeout = Sentence<RunID, String, Instant?, String?>(
         "overdue-timeout",
         """
         run {run} is past the job's timeout, and has still not ended; \
-        see rota why {job}[[ --at {time}]]
+        see rota why {job}[[ --at {time}]]\
+        [[. A handler that hangs ends only with its process: restart that worker of {app}]]
         """
     )
     package let takeover = Sentence<RunID>(

@@ -116,8 +116,8 @@ package struct Obligation: Sendable {
         return switch work {
         case .scheduledTime(let key), .start(let key):
             texts.start(key.scheduledTime, cause, job.name)
-        case .kill(let run): texts.kill(run, job.name, time)
-        case .timeout(let run): texts.timeout(run, job.name, time)
+        case .kill(let run): texts.kill(run, job.name, time, spec.task.app)
+        case .timeout(let run): texts.timeout(run, job.name, time, spec.task.app)
         case .takeover(let run): texts.takeover(run)
         case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name, time)
         case .podRequest(let run, let error): texts.podRequest(run, error, job.name, time)
