@@ -109,6 +109,19 @@ import Vocabulary
         }
     }
 
+    @Test func `of a handler that does not stop advises to restart its worker`() {
+        let (run, advice) = (fixture.run(.open), "restart that worker of billing")
+        let inWorker = modified(NotifierFixture.job) {
+            $0.task = .worker(WorkerTask(app: "billing", handler: "close"))
+        }
+        for work in [Obligation.Work.kill(run.id), .timeout(run.id)] {
+            let texts = [inWorker, NotifierFixture.job].map {
+                Obligation(work, of: run.name, uid: run.key.job, $0).reason.text
+            }
+            #expect(texts.map { $0.contains(advice) } == [true, false], "\(texts)")
+        }
+    }
+
     @Test func `each further check that fails is a new alert, also after an acknowledgement`() {
         let rounds: [[FindingView.Check]] = [
             [.ports], [.ports, .certificate], [.certificate], [.ports], [],

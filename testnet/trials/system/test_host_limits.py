@@ -42,7 +42,8 @@ def no_processes(process: int) -> Iterator[None]:
 @contextlib.contextmanager
 def no_memory(process: int) -> Iterator[None]:
     with own_cgroup(process, "memory") as folder:
-        fill = f"import os, sys; open('{folder}/cgroup.procs', 'w').write(str(os.getpid())); b = b'x' * (500 << 20); print(); sys.stdin.read()"
+        fill = f"import os, sys; open('{folder}/cgroup.procs', 'w').write(str(os.getpid()))"
+        fill += "; b = b'x' * (500 << 20); print(); sys.stdin.read()"
         with subprocess.Popen([sys.executable, "-uc", fill], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as ballast:
             assert ballast.stdout and ballast.stdout.readline()
             is_first_version = (folder / "memory.limit_in_bytes").exists()
