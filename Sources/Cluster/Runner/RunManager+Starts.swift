@@ -11,6 +11,8 @@ struct StartsInProgress {
 
     var tasks: [RunID: StartingTask] = [:]
     var latest: RunID?
+    /// Whether the loop has a timer that begins the next order.
+    var isResumeArmed = false
 
     /// The time until which no other order is begun, if the latest start still has its turn.
     var busyUntil: MonotonicInstant? {
@@ -22,6 +24,15 @@ struct StartsInProgress {
 extension RunManager {
     /// How many threads may hang in starts of one job's definition after their runs have ended.
     private static let abandonedStartLimit = 4
+
+    /// Begins the next order at `time`. There is one such timer, since each would arm another.
+    func resumeStarts(at time: MonotonicInstant) {
+        guard !exchange(&starts.isResumeArmed, with: true) else { return }
+        schedule(at: time) { manager in
+            manager.starts.isResumeArmed = false
+            manager.startNext()
+        }
+    }
 
     func launch(_ entry: Active) {
         let order = entry.order

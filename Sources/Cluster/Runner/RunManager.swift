@@ -194,9 +194,7 @@ package actor RunManager: EventLoopActor {
         defer { batchHosts = nil }
         var journaled = 0
         while !waiting.isEmpty {
-            if !isStopping, let time = starts.busyUntil {
-                return schedule(at: time) { $0.startNext() }
-            }
+            if !isStopping, let time = starts.busyUntil { return resumeStarts(at: time) }
             if journaled == 0 {
                 guard SystemClock.monotonic < end else { return schedule { $0.startNext() } }
                 journaled = max(1, journalNextCalls())

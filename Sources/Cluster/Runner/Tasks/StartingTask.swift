@@ -7,6 +7,11 @@ internal import Vocabulary
 
 /// A task that may be waiting for a mount or for the name service; it can be ended like any other.
 final class StartingTask: RunningTask {
+    private enum Awaited {
+        case paths([String])
+        case user
+    }
+
     /// How long a start may take before the run says what it is waiting for.
     static let patience = Duration.seconds(1)
 
@@ -14,7 +19,7 @@ final class StartingTask: RunningTask {
     /// The job's definition, which decides what the start waits for.
     let definition: Digest
     let beganAt = SystemClock.monotonic
-    private let awaited = Mutex<Reason?>(nil)
+    private let awaited = Mutex<Awaited?>(nil)
     private let missed = Mutex<EndSignal?>(nil)
     private let onCancel: @Sendable () -> Void
 
@@ -26,14 +31,19 @@ final class StartingTask: RunningTask {
 
     /// What the start is waiting for, once that has lasted unusually long.
     var obstacle: Reason? {
-        beganAt.duration(to: SystemClock.monotonic) < Self.patience ? nil : awaited.withLock(\.self)
+        guard beganAt.duration(to: SystemClock.monotonic) >= Self.patience else { return nil }
+        return switch awaited.withLock(\.self) {
+        case .paths(let paths): Reasons.endings.startAwaits(paths)
+        case .user: Reasons.endings.startAwaitsUser()
+        case nil: nil
+        }
     }
 
     /// The signal that came just before the child existed, and that the started task must get.
     var missedSignal: EndSignal? { missed.withLock(\.self) }
 
-    func wait(for paths: [String]) { awaited.withLock { $0 = Reasons.endings.startAwaits(paths) } }
-    func waitForUser() { awaited.withLock { $0 = Reasons.endings.startAwaitsUser() } }
+    func wait(for paths: [String]) { awaited.withLock { $0 = .paths(paths) } }
+    func waitForUser() { awaited.withLock { $0 = .user } }
 
     var processID: Int32? { child.processID }
 
