@@ -1,16 +1,30 @@
 // Whether the cgroups of this process leave room for another task.
 
+internal import Synchronization
+internal import Vocabulary
+
 /// Reads the limits that a service manager or a container has put on this process.
 ///
 /// Near such a limit a task can still be started, but then fails to fork or is killed.
 package enum CgroupHeadroom {
     private static let spareProcesses: Int64 = 4
     private static let spareBytes: Int64 = 16 << 20
+    /// Until when no limit can have been reached by the tasks that are started in the meantime.
+    private static let ampleUntil = Mutex<MonotonicInstant?>(nil)
+
+    /// Like ``shortage(below:margin:)``, but reads only ten times a second while no limit is near.
+    package static func shortageBeforeStart() -> String? {
+        let now = SystemClock.monotonic
+        if let end = ampleUntil.withLock(\.self), now < end { return nil }
+        guard shortage(margin: 64) == nil else { return shortage() }
+        ampleUntil.withLock { $0 = now + .milliseconds(100) }
+        return nil
+    }
 
     /// Describes a limit that is all but reached; `nil` if there is none, or none can be read.
     ///
-    /// `root` is put before the paths of `/proc` and `/sys`.
-    package static func shortage(below root: String = "") -> String? {
+    /// `root` is put before the paths of `/proc` and `/sys`; `margin` multiplies what must be spare.
+    package static func shortage(below root: String = "", margin: Int64 = 1) -> String? {
         for line in FileStore.kernelText(root + "/proc/self/cgroup").split(separator: "\n") {
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
             // Version 2 has one tree, which has no name.
@@ -21,11 +35,15 @@ package enum CgroupHeadroom {
             for depth in (0...steps.count).reversed() {
                 let folder = ([Substring(tree)] + steps.prefix(depth)).joined(separator: "/")
                 let name = "/" + steps.prefix(depth).joined(separator: "/")
-                if fields[1] != "memory", let limit = reachedProcessLimit(in: folder) {
+                if fields[1] != "memory", let limit = reachedProcessLimit(in: folder, margin) {
                     return "the cgroup \(name) has reached its limit of \(limit) processes"
                 }
                 if fields[1] != "pids",
-                    let limit = reachedMemoryLimit(in: folder, isFirstVersion: !fields[1].isEmpty),
+                    let limit = reachedMemoryLimit(
+                        in: folder,
+                        margin,
+                        isFirstVersion: !fields[1].isEmpty
+                    ),
                     number("SwapFree:", in: root + "/proc/meminfo") == 0
                 {
                     return
@@ -36,21 +54,25 @@ package enum CgroupHeadroom {
         return nil
     }
 
-    private static func reachedProcessLimit(in folder: String) -> Int64? {
+    private static func reachedProcessLimit(in folder: String, _ margin: Int64) -> Int64? {
         guard let limit = number(in: folder + "/pids.max"),
             let used = number(in: folder + "/pids.current")
         else { return nil }
-        return limit - used < spareProcesses ? limit : nil
+        return limit - used < spareProcesses * margin ? limit : nil
     }
 
     /// Counts only the memory that the kernel cannot take back without swap.
-    private static func reachedMemoryLimit(in folder: String, isFirstVersion: Bool) -> Int64? {
+    private static func reachedMemoryLimit(
+        in folder: String,
+        _ margin: Int64,
+        isFirstVersion: Bool
+    ) -> Int64? {
         let file = isFirstVersion ? "/memory.limit_in_bytes" : "/memory.max"
         // The first version shows a huge number for no limit.
         guard let limit = number(in: folder + file), limit < 1 << 60 else { return nil }
         let keys = isFirstVersion ? ["total_rss", "total_shmem"] : ["anon", "shmem"]
         let used = keys.compactMap { number($0, in: folder + "/memory.stat") }.reduce(0, +)
-        return limit - used < min(spareBytes, limit / 16) ? limit : nil
+        return limit - used < min(spareBytes, limit / 16) * margin ? limit : nil
     }
 
     /// The number in the kernel's file at `path`, or the one that follows `key` there.

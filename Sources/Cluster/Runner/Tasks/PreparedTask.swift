@@ -63,7 +63,7 @@ struct PreparedTask: Sendable {
         _ folders: RunFolders,
         as start: StartingTask
     ) throws(SpawnError) -> Work {
-        if !inputs.order.isHTTPCall, let shortage = CgroupHeadroom.shortage() {
+        if !inputs.order.isHTTPCall, let shortage = CgroupHeadroom.shortageBeforeStart() {
             throw .hostLimit(shortage)
         }
         switch inputs.order.spec.task {
