@@ -473,7 +473,9 @@ extension RunManager {
             nextReaping = begin + .seconds(1)
             reapStrays(in: snapshot)
         }
-        nextCheck = end + min(begin.duration(to: end) * 9, .milliseconds(100))
+        // While orders wait no freed slot is needed, and ends cost the store less in batches.
+        let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : .milliseconds(20))
+        nextCheck = end + min(pause, .milliseconds(100))
         batchingJournalWrites {
             for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
         }
