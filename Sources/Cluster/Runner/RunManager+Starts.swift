@@ -25,7 +25,7 @@ extension RunManager {
     /// How many threads may hang in starts of one job's definition after their runs have ended.
     private static let abandonedStartLimit = 4
 
-    /// Begins the next order at `time`. There is one such timer, since each would arm another.
+    /// Begins the next order at `time`, with only one such timer, since each would arm another.
     func resumeStarts(at time: MonotonicInstant) {
         guard !exchange(&starts.isResumeArmed, with: true) else { return }
         schedule(at: time) { manager in

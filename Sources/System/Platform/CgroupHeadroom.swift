@@ -23,7 +23,7 @@ package enum CgroupHeadroom {
 
     /// Describes a limit that is all but reached; `nil` if there is none, or none can be read.
     ///
-    /// `root` is put before the paths of `/proc` and `/sys`; `margin` multiplies what must be spare.
+    /// `root` precedes the paths of `/proc` and `/sys`; `margin` multiplies what must be spare.
     package static func shortage(below root: String = "", margin: Int64 = 1) -> String? {
         for line in FileStore.kernelText(root + "/proc/self/cgroup").split(separator: "\n") {
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)

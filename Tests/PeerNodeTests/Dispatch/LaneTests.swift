@@ -36,7 +36,7 @@ import Vocabulary
         machine = DispatchMachine(me: me, scheduler: scheduler, slots: 8)
         let seconds = [
             "plain-1": 1, "shop-1": 1, "bank-1": 1, "shop-2": 2, "shop-3": 3, "plain-4": 4,
-            "shop-p": 30,
+            "shop-p": 30, "mill-p": 40,
         ]
         var entries: [JobEntry] = []
         for (name, second) in seconds.sorted(by: <) {
@@ -45,7 +45,7 @@ import Vocabulary
                 schedule: "\(second) * * * * *"
             )
             let tenant = String(name.dropLast(2))
-            if tenant != "plain", name != "shop-p" { spec.flow.pool = "db" }
+            if tenant != "plain", !name.hasSuffix("-p") { spec.flow.pool = "db" }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             definitions[UID(name)] = JobDefinition(name: key, digest: .zero, spec: spec)
             entries.append(
@@ -175,8 +175,10 @@ import Vocabulary
 
     @Test mutating func `a freed slot goes past what waits for a full lane`() throws {
         _ = try stallShop()
-        let filling = try #require(at(3, .scheduler(.triggers(parts(1...3, of: "plain-4")))).first)
-        try #require(filling.jobs.count == 3)
+        // These take all free slots but one, which the shop has to leave to the other tenants.
+        let others = parts(1...1, of: "plain-4") + parts(2...2, of: "mill-p")
+        let filling = try #require(at(3, .scheduler(.triggers(others))).first)
+        try #require(filling.jobs.count == 2)
         #expect(at(3, win(filling)) == [])
         let waiting = parts(4...40, of: "shop-1") + parts(41...41, of: "shop-p")
         #expect(at(3, .scheduler(.triggers(waiting))) == [])
