@@ -32,6 +32,11 @@ class Case:
     states: list[str]
     fails: bool = False
     kinds: tuple[str, ...] = WATCHED
+    # The states that are right as well, if the order of two events decides what Rota can know.
+    other_states: list[str] | None = None
+
+    def allows(self, begins: int, states: list[str]) -> bool:
+        return begins == self.begins and states in (self.states, self.other_states)
 
 
 class Trial:
@@ -165,8 +170,8 @@ def loses_its_runner(trial: Trial) -> None:
     trial.work.open_gate()
 
 
-def but(kind: str) -> tuple[str, ...]:
-    return tuple(other for other in WATCHED if other != kind)
+def but(*kinds: str) -> tuple[str, ...]:
+    return tuple(other for other in WATCHED if other not in kinds)
 
 
 Fault = Callable[[Trial], None]
@@ -191,7 +196,9 @@ TABLE: dict[Fault, list[Case]] = {
     ends_while_the_node_stalls: [
         Case(RETRIES, 1, ["succeeded"]),
         # An executor's callback does not say whether a failure is the effect of a kill.
-        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=but("executor")),
+        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=but("executor", "worker")),
+        # Nor does a worker's report, if the node has just answered an older one with a cancellation.
+        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=("worker",), other_states=["lost", "failed"]),
         *TAKEN_OVER,
     ],
     ends_while_the_worker_stalls: [
@@ -227,8 +234,12 @@ def play(fault: Fault, with_containers: bool = False) -> None:
         fault(trial)
         wanted = {job: (case.begins, case.states) for job, case in trial.jobs.items()}
         deadline = time.monotonic() + 60
-        eventually(lambda: trial.outcomes() == wanted or time.monotonic() > deadline)
-        wrong = {job: outcome for job, outcome in trial.outcomes().items() if outcome != wanted[job]}
+
+        def wrong_outcomes() -> dict[str, tuple[int, list[str]]]:
+            return {job: outcome for job, outcome in trial.outcomes().items() if not trial.jobs[job].allows(*outcome)}
+
+        eventually(lambda: not wrong_outcomes() or time.monotonic() > deadline)
+        wrong = wrong_outcomes()
         assert not wrong, "\n".join(f"{job}: {wrong[job]}, not {wanted[job]}: {trial.attempts(job)[0]['reason']}" for job in wrong)
         assert not cluster.ask("GET", "triggers")["items"]
         assert all(cluster.ask("GET", f"jobs/{job}/timers/k")["state"] != "waiting" for job in trial.jobs if "-timer-" in job)
