@@ -226,7 +226,6 @@ struct HostInstaller {
         guard !files.isEmpty else { return try reportUnchanged() }
         let changes = installed == nil ? [] : try changedSettings()
         for (path, text, mode) in files { try write(text, to: path, mode: mode) }
-        try FileStore.sync(layout.settingsFolder)
         print("✓ settings and keys are in \(layout.settingsFolder)")
         for change in changes { print("  changed \(change)") }
         try start(programs)

@@ -68,6 +68,7 @@ package actor SQLiteLeaseStore: LeaseStore {
 
     func file() throws(StoreError) -> StoreFile {
         guard let openFile else { throw .unavailable("this store has been shut down") }
+        try openFile.requireSameFiles()
         return openFile
     }
 

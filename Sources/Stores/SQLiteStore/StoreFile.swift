@@ -18,6 +18,8 @@ final class StoreFile {
     let settings: SQLiteStoreSettings
     let connection: Connection
     private let writeLock: FileLock
+    /// The identities of the database and its log, by path, as they were when first seen.
+    private var identities: [String: [UInt64]] = [:]
     private var prepared: ClaimStatements?
     /// The size of the write-ahead log, in bytes, beyond which the next checkpoint is attempted.
     private var checkpointAt: Int64
@@ -39,6 +41,26 @@ final class StoreFile {
         self.connection = connection
         checkpointAt = settings.checkpointBytes
         writeLock = try withStoreErrors { try FileLock(path: path + ".wlock") }
+        try requireSameFiles()
+    }
+
+    /// Throws if the database or its log is no longer the file that a restart would open.
+    ///
+    /// SQLite goes on writing to a deleted file. Its own check covers only the database, while the
+    /// latest commits are in the log.
+    func requireSameFiles() throws(StoreError) {
+        for file in [path, path + "-wal"] {
+            let found = FileStore.identity(of: file)
+            guard identities[file] ?? found == found else {
+                throw .unavailable(
+                    """
+                    \(file) was replaced or deleted while in use. Stop all members, make sure that \
+                    \(path) and its -wal file belong together, and start them again
+                    """
+                )
+            }
+            identities[file] = found
+        }
     }
 
     // MARK: Transactions
@@ -50,6 +72,7 @@ final class StoreFile {
     func write<Result>(_ work: () throws -> Result) throws(StoreError) -> Result {
         try acquireWriteLock()
         defer { writeLock.unlock() }
+        try requireSameFiles()
         (changed, hasMovedTriggers, hasMovedKills, hasRaisedBeat) = (0, false, false, false)
         try run("BEGIN IMMEDIATE")
         let result: Result
@@ -122,6 +145,7 @@ final class StoreFile {
             if error.primaryCode == SQLiteError.inputOutput { throw .unknown("\(error)") }
             throw StoreError(error)
         }
+        do { try requireSameFiles() } catch { throw .unknown(error.outageReason ?? "\(error)") }
     }
 
     private func rollBack() {

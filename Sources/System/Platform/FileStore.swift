@@ -58,7 +58,7 @@ package enum FileStore {
         return Array(buffer[..<count])
     }
 
-    /// Replaces `path` with `bytes`: written beside it, synced, then renamed over it.
+    /// Replaces `path` with `bytes`: written beside it, synced, then renamed over it durably.
     ///
     /// Only its owner may read it unless `mode` says otherwise.
     package static func replace(
@@ -79,6 +79,7 @@ package enum FileStore {
             unsafe unlink(draft)
             throw error
         }
+        guard !isSynced else { return try move(draft, over: path) }
         guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
     }
 
@@ -119,6 +120,11 @@ package enum FileStore {
         guard unsafe rename(path, target) == 0 else { throw .last(while: "rename \(path)") }
         let folder = target.split(separator: "/", omittingEmptySubsequences: false).dropLast()
         try sync(folder.isEmpty ? "." : folder.joined(separator: "/") + "/")
+    }
+
+    /// What tells the file at `path` from one that takes its place; `nil` if there is none.
+    package static func identity(of path: String) -> [UInt64]? {
+        status(of: path).map { [UInt64($0.st_dev), UInt64($0.st_ino)] }
     }
 
     package static func exists(_ path: String) -> Bool {
