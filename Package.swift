@@ -115,7 +115,7 @@ let package = Package(
         // Layer 2: the only places that touch the system or a C library.
         module("Platform", in: .system, on: ["CLinux", "Vocabulary"]),
         module("SQLite", in: .system, on: ["CSQLite"]),
-        module("Postgres", in: .system, on: ["CPostgres"]),
+        module("Postgres", in: .system, on: ["CPostgres", "Vocabulary"]),
         module("ODBC", in: .system, on: ["CODBC"]),
         module("Spreadsheet", in: .system, on: ["CXLSXWriter"]),
         module("HTTPService", in: .system, on: ["CMicroHTTPD", "CZlib", "Vocabulary"]),
@@ -132,7 +132,10 @@ let package = Package(
         module("RotaWorker", in: .clients, on: ["HTTPClient"]),
         module("Gossip", on: ["Vocabulary"]),
         module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
-        module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
+        module(
+            "LogSink",
+            on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents", "HTTPClient"]
+        ),
 
         // Layer 4: the store's back ends, decisions about time, and tables of fields.
         module("Fields", in: .model, on: ["CronEval", "Vocabulary"]),
@@ -140,7 +143,7 @@ let package = Package(
         module(
             "PostgresStore",
             in: .stores,
-            on: ["LockLease", "Platform", "Postgres", "Vocabulary"]
+            on: ["HTTPClient", "LockLease", "Platform", "Postgres", "Vocabulary"]
         ),
         module(
             "EtcdStore",
@@ -154,7 +157,8 @@ let package = Package(
             "StoreOpening",
             in: .stores,
             on: [
-                "EtcdStore", "LockLease", "Platform", "PostgresStore", "SQLiteStore", "Vocabulary",
+                "EtcdStore", "LockLease", "Platform", "Postgres", "PostgresStore", "SQLiteStore",
+                "Vocabulary",
             ]
         ),
         module(

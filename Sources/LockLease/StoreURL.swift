@@ -1,5 +1,7 @@
 // Parsing of the `store:` setting.
 
+internal import Vocabulary
+
 /// A parsed `store:` setting.
 package enum StoreURL: Equatable, Sendable {
     /// `sqlite:///absolute/path`
@@ -27,7 +29,7 @@ package enum StoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .incompatible(
                     """
-                    store: "\(text)" does not contain an absolute file path. Use a URL such as \
+                    store: "\(text.withoutCredentials)" does not contain an absolute file path. Use a URL such as \
                     sqlite:///var/lib/rota/store.db
                     """
                 )

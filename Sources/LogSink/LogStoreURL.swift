@@ -1,5 +1,6 @@
 // Parsing of the `log:` setting.
 
+internal import HTTPClient
 internal import Platform
 internal import Postgres
 internal import Vocabulary
@@ -38,7 +39,7 @@ package enum LogStoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .misconfigured(
                     """
-                    log: "\(text)" does not contain an absolute file path. Use a URL such as \
+                    log: "\(text.withoutCredentials)" does not contain an absolute file path. Use a URL such as \
                     sqlite:///var/lib/rota/logs.db
                     """
                 )
@@ -104,7 +105,12 @@ extension SchemaAddress {
     init(log text: String, currentURL: (@Sendable () -> String?)? = nil) throws(LogError) {
         let application = "rota-log@\(Machine.hostName)/\(Machine.processID)"
         do throws(PostgresError) {
-            try self.init(text, schema: "rota_logs", application: application)
+            try self.init(
+                text,
+                schema: "rota_logs",
+                application: application,
+                systemAuthorities: SystemAuthorities.bundle
+            )
             self.currentURL = currentURL
         } catch {
             throw .misconfigured("log: \(error.message)")

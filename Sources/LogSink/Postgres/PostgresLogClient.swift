@@ -121,6 +121,7 @@ extension LogError {
                 """
             )
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")
+        case _ where error.kind == .misconfigured: self = .misconfigured("log: \(detail)")
         default: self = .unavailable(detail)
         }
     }

@@ -6,25 +6,39 @@ internal import Vocabulary
 
 extension EtcdSettings {
     private static let hint = "Example: etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
+    /// The names of the URL's options.
+    package static let options = ["tls", "ca", "cert", "key", "quota", "compact"]
 
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` with what to write instead; never with a password.
     package init(url text: String, currentURL: (@Sendable () -> String?)? = nil) throws(StoreError)
     {
-        let parts = try URLParts(text)
-        self.init(endpoints: try Self.endpoints(parts.hosts), prefix: try Self.prefix(parts.path))
+        guard let parts = CredentialURL(text, options: Set(Self.options)),
+            ["etcd", "etcds"].contains(parts.scheme)
+        else { throw Self.invalid("this is not an etcd:// URL") }
+        self.init(
+            endpoints: try Self.endpoints(parts.hosts[...]),
+            prefix: try Self.prefix(parts.path.dropFirst())
+        )
         self.currentURL = currentURL
         isEncrypted = parts.scheme == "etcds"
-        try readUser(parts.user)
-        for (name, value) in try parts.options() {
+        guard parts.user != "" else { throw Self.invalid("the user before the @ is missing") }
+        user = parts.user
+        password = parts.password ?? ""
+        for option in parts.options {
+            let name = option.name
+            guard let value = option.value.map(PercentCoding.decode) else {
+                throw Self.invalid("an option after the ? is not of the form name=value")
+            }
             switch name {
             case "tls":
                 let isTrue = try Self.flag(value, name)
                 isEncrypted = isEncrypted || isTrue
             case "compact":
                 if try !Self.flag(value, name) { historyRetention = nil }
-            case "ca": caFile = try Self.file(value, name)
+            case "ca":
+                caFile = value == "system" ? SystemAuthorities.bundle : try Self.file(value, name)
             case "cert": certificateFile = try Self.file(value, name)
             case "key": keyFile = try Self.file(value, name)
             case "quota":
@@ -33,7 +47,7 @@ extension EtcdSettings {
                 }
                 quotaBytes = bytes
             default:
-                let known = "tls, ca, cert, key, quota, compact"
+                let known = Self.options.joined(separator: ", ")
                 throw Self.invalid("unknown option \(name); the options are \(known)")
             }
         }
@@ -54,18 +68,6 @@ extension EtcdSettings {
     private static func flag(_ value: String, _ name: String) throws(StoreError) -> Bool {
         if let flag = Bool(value) { return flag }
         throw invalid("\(name) is \"\(value)\"; write true or false")
-    }
-
-    private mutating func readUser(_ text: Substring?) throws(StoreError) {
-        guard let text else { return }
-        let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let user = parts[0].percentDecoded, !user.isEmpty,
-            let password = parts.count == 2 ? parts[1].percentDecoded : ""
-        else {
-            throw Self.invalid("the user or password is invalid; escape special characters as %XX")
-        }
-        self.user = user
-        self.password = password
     }
 
     private static func endpoints(_ text: Substring) throws(StoreError) -> [String] {
@@ -111,60 +113,5 @@ extension EtcdSettings {
             throw invalid("\(name) is \"\(value)\"; write the absolute path of a PEM file")
         }
         return value
-    }
-
-    /// The components of the URL, before validation.
-    private struct URLParts {
-        let scheme: Substring
-        let user: Substring?
-        let hosts: Substring
-        let path: Substring
-        private let query: Substring
-
-        init(_ text: String) throws(StoreError) {
-            scheme = text.prefix { $0 != ":" }
-            guard text.hasPrefix("etcd://") || text.hasPrefix("etcds://") else {
-                throw invalid("this is not an etcd:// URL")
-            }
-            let rest = text[scheme.endIndex...].dropFirst(3)
-            let queryStart = rest.firstIndex(of: "?")
-            query = queryStart.map { rest[rest.index(after: $0)...] } ?? ""
-            let location = rest[..<(queryStart ?? rest.endIndex)]
-            // A password may hold an `@`, but no host does.
-            let at = location.lastIndex(of: "@")
-            user = at.map { location[..<$0] }
-            let address = at.map { location[location.index(after: $0)...] } ?? location
-            let slash = address.firstIndex(of: "/") ?? address.endIndex
-            hosts = address[..<slash]
-            path = address[slash...].dropFirst()
-        }
-
-        func options() throws(StoreError) -> [(String, String)] {
-            try query.split(separator: "&").map { part throws(StoreError) in
-                let name = part.prefix { $0 != "=" }
-                guard name != part, let value = part[name.endIndex...].dropFirst().percentDecoded
-                else { throw invalid("an option after the ? is not of the form name=value") }
-                return (String(name), value)
-            }
-        }
-    }
-}
-
-extension Substring {
-    /// The string with `%XX` escapes decoded; `nil` if one is malformed or the result is not UTF-8.
-    fileprivate var percentDecoded: String? {
-        var bytes: [UInt8] = []
-        var rest = utf8[...]
-        while let byte = rest.popFirst() {
-            guard byte == UInt8(ascii: "%") else {
-                bytes.append(byte)
-                continue
-            }
-            let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-            guard digits.utf8.count == 2, let value = UInt8(digits, radix: 16) else { return nil }
-            bytes.append(value)
-            rest = rest.dropFirst(2)
-        }
-        return String(validating: bytes, as: UTF8.self)
     }
 }

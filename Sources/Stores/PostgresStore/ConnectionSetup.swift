@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Identifies the server and tables that a connection has reached.
 struct ServerIdentity: Equatable, Sendable {
-    /// A fingerprint that changes on a restart, a promotion, or a restore of the server, database
+    /// A fingerprint that changes on a restart, a failover, or a restore of the server, database
     /// or tables.
     let fingerprint: String
     /// The first half of this store's advisory lock keys: the schema's OID.
@@ -16,10 +16,7 @@ struct ServerIdentity: Equatable, Sendable {
     let isPooled: Bool
 
     static let fingerprintQuery = Step.once(
-        """
-        SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
-            \(Connection.serverFingerprint), 'meta'::regclass::oid) FROM pg_control_system()
-        """
+        "SELECT concat_ws(' ', \(Connection.serverFingerprint), 'meta'::regclass::oid)"
     )
 }
 
@@ -98,7 +95,7 @@ struct ConnectionSetup {
         }
     }
 
-    /// Throws if the server is too old, is a standby, or has `fsync` off.
+    /// Throws if the server is too old, or nothing makes its commits durable.
     private func checkServer() throws(StoreError) {
         let (endpoint, version) = (connection.endpoint, connection.serverVersion)
         guard version >= Self.oldestVersion else {
@@ -106,16 +103,14 @@ struct ConnectionSetup {
                 "\(endpoint) is PostgreSQL \(version / 10_000); a store needs 13 or newer"
             )
         }
-        let state = try query(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
-            .first
-        guard state?.flag(0) == false else {
-            throw .unavailable("\(endpoint) is a read-only standby. Add the primary to the URL")
-        }
-        guard state?.flag(1) == true else {
+        guard !url.isDurableByProvider else { return }
+        guard try query(.once("SELECT current_setting('fsync') = 'on'")).first?.flag(0) == true
+        else {
             throw .incompatible(
                 """
                 \(endpoint) runs with fsync = off: a power loss could erase run records, and those \
-                runs would start again. Set fsync = on in postgresql.conf
+                runs would start again. Set fsync = on in postgresql.conf. If your provider makes \
+                commits durable in another way, as Neon does, add durability=provider to the URL
                 """
             )
         }

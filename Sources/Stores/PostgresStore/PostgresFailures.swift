@@ -58,13 +58,6 @@ extension StoreError {
                 create it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO that user
                 """
             )
-        case .notInThisState where error.message.contains("WAL control functions"):
-            self = .incompatible(
-                """
-                \(address) does not report its WAL position: \(detail). On Amazon Aurora set \
-                rds.logical_replication to 1, and restart the database
-                """
-            )
         case .tooManyConnections:
             self = .unavailable(
                 """

@@ -1,5 +1,6 @@
 // Which server and schema a `postgres://` setting names.
 
+internal import HTTPClient
 internal import LockLease
 internal import Platform
 internal import Postgres
@@ -9,7 +10,12 @@ extension SchemaAddress {
     init(store text: String) throws(StoreError) {
         let application = "rota@\(Machine.hostName)/\(Machine.processID)"
         do throws(PostgresError) {
-            try self.init(text, schema: "rota", application: application)
+            try self.init(
+                text,
+                schema: "rota",
+                application: application,
+                systemAuthorities: SystemAuthorities.bundle
+            )
         } catch {
             throw .incompatible("store: \(error.message)")
         }

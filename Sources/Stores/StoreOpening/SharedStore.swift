@@ -18,6 +18,9 @@ package enum SharedStore {
         log: DaemonLog,
         monitor: ActivityMonitor? = nil
     ) async throws(StoreError) -> any LeaseStore {
+        for problem in try StoreSetting(url.initial).ignoredOptions {
+            log.warning("store.option-ignored", ["why": problem])
+        }
         let witness = HistoryWitness(path: "\(folder)/history", log: log)
         let store = try openStore(
             url.initial,

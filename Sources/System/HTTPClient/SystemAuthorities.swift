@@ -3,12 +3,15 @@
 internal import Glibc
 
 /// Finds the host's CA bundle when it is not where Debian's libcurl expects it.
-enum SystemAuthorities {
+package enum SystemAuthorities {
     private static let debianBundle = "/etc/ssl/certs/ca-certificates.crt"
     /// The bundle paths of Red Hat, SUSE and Alpine.
     private static let otherBundles = [
         "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
     ]
+
+    /// The host's bundle, for a library that has no default of its own.
+    package static var bundle: String { file ?? debianBundle }
 
     /// The bundle to give libcurl, or `nil` if its default exists or no bundle is found.
     ///

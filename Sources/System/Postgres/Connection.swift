@@ -20,14 +20,14 @@ package final class Connection {
     private var handle: OpaquePointer?
     private let buffer = NoticeBuffer()
     /// The connected host, for messages.
-    package let endpoint: String
+    package private(set) var endpoint = ""
     /// The names of the server's prepared statements, keyed by their SQL.
     var prepared: [String: String] = [:]
     var preparedCount = 0
     /// How to send statements through a pooler, or `nil` for a direct connection.
     var pooling: Pooling?
 
-    /// Connects to the first host of `address` that accepts the connection.
+    /// Connects to the first host of `address` whose server is of the kind that it wants.
     ///
     /// libpq can try each host and address by itself, but its asynchronous API has no per-host
     /// timeout, and its other API blocks.
@@ -58,13 +58,44 @@ package final class Connection {
                 unsafe handle = try Self.open(host, of: address, buffer, until: limit)
                 endpoint = host.description
                 _ = buffer.removeAll()
+                try require(address.wanted, at: host, until: limit)
                 return
             } catch {
+                close()
                 failures.append(error)
             }
             if ContinuousClock.now >= deadline { break }
         }
-        throw Self.summary(of: failures, work: "connecting to \(address)")
+        let failure = Self.summary(of: failures, work: "connecting to \(address)")
+        guard address.isAmbiguous else { throw failure }
+        let advice = "cannot connect. Escape the URL's / and @ in a password as %2F and %40"
+        throw PostgresError(
+            kind: failure.kind,
+            code: failure.code,
+            message: advice,
+            work: "connecting"
+        )
+    }
+
+    /// Throws unless the server is as `wanted`; it is asked, since a pooler repeats old greetings.
+    private func require(
+        _ wanted: ServerAddress.Wanted,
+        at host: ServerAddress.Host,
+        until deadline: Deadline
+    ) throws(PostgresError) {
+        guard wanted != .any else { return }
+        let query = """
+            SELECT pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
+            pg_backend_pid()::int8
+            """
+        let state = try run([.once(query)], until: deadline)[0].first
+        // Behind a pooler, another client may have left the session read-only.
+        let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
+        guard state?.flag(0) != false || wanted == .writable && isDirect && state?.flag(1) != false
+        else { return }
+        let what = state?.flag(0) == false ? "read-only" : "a read-only standby"
+        let message = "\(host) is \(what). Add the primary to the URL"
+        throw PostgresError(kind: .lost, message: message, work: .connecting(host))
     }
 
     deinit {
@@ -231,6 +262,13 @@ extension Connection {
         }
     }
 
+    /// How libpq words the failures that waiting does not cure; it gives them no code.
+    private static let settingMistakes = [
+        "no password supplied", "certificate file", "private key file", "certificate verify failed",
+        "does not match host name", "does not support SSL", "channel binding required",
+        "invalid ssl_m", "definition of service",
+    ]
+
     /// Parses the SQLSTATE from a message such as `FATAL:  28P01: password authentication failed`.
     private static func connectError(_ message: String, _ work: Work) -> PostgresError {
         var code: SQLState?
@@ -248,7 +286,9 @@ extension Connection {
                 code = .invalidDatabase
             }
         }
-        return PostgresError(kind: .lost, code: code, message: message.onOneLine, work: work)
+        let isMistake = code == nil && settingMistakes.contains { message.contains($0) }
+        let kind: PostgresError.Kind = isMistake ? .misconfigured : .lost
+        return PostgresError(kind: kind, code: code, message: message.onOneLine, work: work)
     }
 
     /// Combines the failures of all hosts into one error, preferring one that has an SQLSTATE.
@@ -259,7 +299,8 @@ extension Connection {
         }
         guard failures.count > 1 else { return best }
         return PostgresError(
-            kind: best.kind,
+            // One host's wrong certificate must not hide that the primary is merely down.
+            kind: ([best] + failures).first { $0.kind != .misconfigured }?.kind ?? best.kind,
             code: best.code,
             message: failures.map(\.message).joined(separator: "; "),
             work: work

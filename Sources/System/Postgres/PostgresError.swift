@@ -10,7 +10,7 @@ package struct PostgresError: Error, Equatable, Sendable {
         /// The deadline passed and the connection was closed; work in progress may still be
         /// applied.
         case timedOut
-        /// The connection string is invalid; nothing was attempted.
+        /// The connection string is invalid, or cannot work with this server.
         case misconfigured
     }
 
@@ -93,8 +93,6 @@ package struct SQLState: Hashable, Sendable {
     package static let undefinedColumn = Self("42703")
     package static let diskFull = Self("53100")
     package static let tooManyConnections = Self("53300")
-    /// PostgreSQL's `object_not_in_prerequisite_state`.
-    package static let notInThisState = Self("55000")
     package static let lockNotAvailable = Self("55P03")
     package static let dataCorrupted = Self("XX001")
     package static let indexCorrupted = Self("XX002")

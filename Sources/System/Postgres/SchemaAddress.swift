@@ -1,18 +1,29 @@
 // Which server, database and schema a `postgres://` setting names.
 
-/// A parsed `postgres://` setting: a libpq URL, extended with `schema=` and `connections=`.
+internal import Vocabulary
+
+/// A parsed `postgres://` setting: a libpq URL with `schema=`, `connections=` and `durability=`.
 ///
 /// Several stores may share a database, each in its own schema.
 package struct SchemaAddress: Sendable {
+    /// The names of all options of the URL.
+    package static let options = ServerAddress.options.union(ownOptions)
+    private static let ownOptions = ["schema", "connections", "durability", "target_session_attrs"]
+
     package let address: ServerAddress
     package let schema: String
     /// Whether the setting names the schema, rather than leaving it to the default.
     package let namesSchema: Bool
     /// How many connections one process may have, if the setting says so.
     package private(set) var connections: Int?
+    /// Whether the provider makes commits durable, so that the server's `fsync` does not matter.
+    package let isDurableByProvider: Bool
+    /// A sentence for each option that has no effect, with what to write instead.
+    package let ignoredOptions: [String]
     /// Reads the setting again, if it comes from a file; `nil` while that cannot be read.
     package var currentURL: (@Sendable () -> String?)?
     private let application: String
+    private let systemAuthorities: String?
 
     /// Parses `text`.
     ///
@@ -20,29 +31,31 @@ package struct SchemaAddress: Sendable {
     ///   - text: The URL as configured.
     ///   - defaultSchema: The default schema.
     ///   - application: The `application_name` that the server shows for our connections.
+    ///   - systemAuthorities: The file that `sslrootcert=system` stands for.
     /// - Throws: ``PostgresError/Kind/misconfigured`` with a suggested fix, and without any part of
     ///   `text` that may be secret.
     package init(
         _ text: String,
         schema defaultSchema: String,
-        application: String
+        application: String,
+        systemAuthorities: String? = nil
     ) throws(PostgresError) {
-        self.application = application
-        let parts = text.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        var others = parts.dropFirst().joined().split(separator: "&")
-        func take(_ prefix: String) -> String? {
-            defer { others.removeAll { $0.hasPrefix(prefix) } }
-            return others.last { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+        (self.application, self.systemAuthorities) = (application, systemAuthorities)
+        guard var url = ServerAddress.url(text, options: Self.options) else {
+            throw Self.invalid("this is not a postgres:// URL")
         }
-        if let text = take("connections=") {
+        if let text = url["connections"] {
             guard let count = Int(text), (1...16).contains(count) else {
                 throw Self.invalid("?connections= in the URL must be a number from 1 to 16")
             }
             connections = count
         }
-        let named = take("schema=")
-        namesSchema = named != nil
-        let schema = named ?? defaultSchema
+        isDurableByProvider = url["durability"] == "provider"
+        guard isDurableByProvider || url["durability"] == nil else {
+            throw Self.invalid("?durability= in the URL can only be provider")
+        }
+        namesSchema = url["schema"] != nil
+        schema = url["schema"] ?? defaultSchema
         guard Self.isValid(schema) else {
             throw Self.invalid(
                 """
@@ -51,11 +64,16 @@ package struct SchemaAddress: Sendable {
                 """
             )
         }
-        self.schema = schema
-        let query = others.isEmpty ? "" : "?" + others.joined(separator: "&")
-        let defaults = Self.defaults.merging(["application_name": application]) { $1 }
+        ignoredOptions = Self.ignoredOptions(of: url)
+        let wanted: ServerAddress.Wanted =
+            url["target_session_attrs"] == "any" ? .primary : .writable
+        url.options.removeAll { Self.ownOptions.contains($0.name) }
         do throws(PostgresError) {
-            address = try ServerAddress((parts.first ?? "") + query, defaults: defaults)
+            let defaults = Self.defaults.merging(["application_name": application]) { $1 }
+            var address = try ServerAddress(url, defaults: defaults)
+            try address.trust(systemAuthorities: systemAuthorities)
+            address.wanted = wanted
+            self.address = address
         } catch {
             throw Self.invalid(
                 """
@@ -67,22 +85,47 @@ package struct SchemaAddress: Sendable {
         }
     }
 
+    /// The server's settings that Rota sets itself, whatever the URL's `options` say.
+    private static let overriddenSettings = [
+        "search_path", "lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout",
+        "jit", "enable_seqscan", "plan_cache_mode", "default_transaction_isolation",
+        "client_connection_check_interval", "synchronous_commit",
+    ]
+
+    private static func ignoredOptions(of url: CredentialURL) -> [String] {
+        let given = (url["options"] ?? "").lowercased().replacing("-", with: "_")
+            .replacing(/synchronous_commit=(on|remote_apply)\b/, with: "")
+        var found = overriddenSettings.filter { given.contains($0 + "=") }.map { name in
+            let advice = name == "search_path" ? "Write ?schema=NAME instead" : "Remove it"
+            return "the URL's options set \(name), which Rota sets itself. \(advice)"
+        }
+        if !["read-write", "primary", "any"].contains(url["target_session_attrs"] ?? "any") {
+            found.append("Rota always uses the primary. Remove target_session_attrs from the URL")
+        }
+        return found
+    }
+
     /// ``address`` with the credentials that the setting has now.
     ///
     /// Other hosts or another database take effect only at a restart.
     package func currentAddress() throws(PostgresError) -> ServerAddress {
         guard let text = currentURL?(), text.hasPrefix("postgres") else { return address }
-        let current = try Self(text, schema: schema, application: application).address
+        let current = try Self(
+            text,
+            schema: schema,
+            application: application,
+            systemAuthorities: systemAuthorities
+        ).address
         return current.hosts == address.hosts && current.database == address.database
             ? current : address
     }
 
     /// The libpq options that apply unless the URL overrides them.
     ///
-    /// The first skips standbys. The others detect within seconds that a server has silently gone
-    /// away.
+    /// The first keeps libpq from judging a server by its greeting, which a pooler may have kept
+    /// from another server. The others detect within seconds that a server has silently gone away.
     private static let defaults = [
-        "target_session_attrs": "read-write",
+        "target_session_attrs": "any",
         "keepalives": "1",
         "keepalives_idle": "3",
         "keepalives_interval": "1",

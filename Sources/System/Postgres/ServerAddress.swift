@@ -1,6 +1,7 @@
 // Parsing a connection string into hosts and credentials.
 
 internal import CPostgres
+internal import Vocabulary
 
 /// A parsed connection string: one or more hosts, and the options that they share.
 ///
@@ -16,9 +17,32 @@ package struct ServerAddress: Equatable, Sendable {
         var isLookedUp = false
     }
 
+    /// Which of the hosts' servers a connection accepts.
+    enum Wanted {
+        case any
+        case primary
+        /// A primary whose transactions are not read-only by default.
+        case writable
+    }
+
+    /// The names of libpq's options; it turns `ssl=true` into an `sslmode`.
+    static let options = Set(ifValid { try read("") }?.keys.map(\.self) ?? []).union(["ssl"])
+    private static let choices = [
+        "sslmode": ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"],
+        "gssencmode": ["disable", "prefer", "require"],
+        "channel_binding": ["disable", "prefer", "require"],
+    ]
+    private static let numbers = [
+        "connect_timeout", "keepalives", "keepalives_idle", "keepalives_interval",
+        "keepalives_count", "tcp_user_timeout",
+    ]
+
     let hosts: [Host]
     /// All options except the hosts, keyed by their libpq names.
     private(set) var settings: [String: String]
+    var wanted = Wanted.any
+    /// Whether the hosts and the database could be parts of a password, and must not be shown.
+    private(set) var isAmbiguous = false
 
     /// Parses `text`, a URL or `key=value` pairs.
     ///
@@ -27,7 +51,39 @@ package struct ServerAddress: Equatable, Sendable {
     ///   - defaults: The options to use unless `text` overrides them.
     /// - Throws: ``PostgresError/Kind/misconfigured``, which does not quote `text`.
     package init(_ text: String, defaults: [String: String] = [:]) throws(PostgresError) {
-        var given = try Self.parse(text)
+        if let url = Self.url(text, options: Self.options) {
+            try self.init(url, defaults: defaults)
+        } else {
+            try self.init(given: try Self.parse(text), defaults: defaults)
+        }
+    }
+
+    /// Splits a URL; a database may have an `@` in its name, unless another path follows that.
+    static func url(_ text: String, options: Set<String>) -> CredentialURL? {
+        let url = CredentialURL(text, options: options)
+        let other = CredentialURL(text, options: options, hasFreePath: true)
+        return url?.path == "" && other?.path.hasPrefix("/") == true ? other : url
+    }
+
+    init(_ url: CredentialURL, defaults: [String: String]) throws(PostgresError) {
+        // An empty user ends libpq's search for credentials before it reaches an `@` in an option.
+        let text = url.withoutCredentials.replacing("://", with: "://@", maxReplacements: 1)
+        do throws(PostgresError) {
+            var given = try Self.parse(text)
+            for (name, value) in ["user": url.user, "password": url.password] where value != "" {
+                given[name] = given[name] ?? value
+            }
+            try self.init(given: given, defaults: defaults)
+        } catch {
+            let mayQuoteSecret =
+                url.isAmbiguous || url.options.contains { $0.name.hasSuffix("password") }
+            throw mayQuoteSecret ? Self.invalid("invalid syntax") : error
+        }
+        isAmbiguous = url.isAmbiguous
+    }
+
+    private init(given: [String: String], defaults: [String: String]) throws(PostgresError) {
+        var given = given
         let names = Self.list(given.removeValue(forKey: "host"))
         let addresses = Self.list(given.removeValue(forKey: "hostaddr"))
         let ports = Self.list(given.removeValue(forKey: "port"))
@@ -37,6 +93,18 @@ package struct ServerAddress: Equatable, Sendable {
             let problem = "\(count) hosts and \(ports.count) ports are listed"
             throw Self.invalid("\(problem). Write a port for each host")
         }
+        // libpq finds these mistakes only as it connects, and reports them like an outage.
+        guard ports.allSatisfy({ $0.map { UInt16($0.trimmed) ?? 0 } != 0 }) else {
+            throw Self.invalid("a port is not a number from 1 to 65535")
+        }
+        for (name, value) in given {
+            if let choices = Self.choices[name], !choices.contains(value) {
+                throw Self.invalid("\(name) is not one of \(choices.joined(separator: ", "))")
+            }
+            if Self.numbers.contains(name), Int32(value.trimmed) == nil {
+                throw Self.invalid("\(name) is not a whole number")
+            }
+        }
         hosts = (0..<count).map { index in
             Host(
                 name: names.isEmpty ? nil : names[index],
@@ -45,6 +113,16 @@ package struct ServerAddress: Equatable, Sendable {
             )
         }
         settings = given.merging(defaults) { own, _ in own }
+    }
+
+    /// Gives `sslrootcert=system` the meaning that it has from libpq 16 on.
+    mutating func trust(systemAuthorities file: String?) throws(PostgresError) {
+        guard settings["sslrootcert"] == "system", let file else { return }
+        // Anybody can get a certificate from these authorities, so only the name proves anything.
+        guard settings["sslmode"] ?? "verify-full" == "verify-full" else {
+            throw Self.invalid("sslrootcert=system needs sslmode=verify-full")
+        }
+        (settings["sslrootcert"], settings["sslmode"]) = (file, "verify-full")
     }
 
     package var user: String? { settings["user"] }
@@ -66,6 +144,11 @@ package struct ServerAddress: Equatable, Sendable {
     }
 
     private static func parse(_ text: String) throws(PostgresError) -> [String: String] {
+        try read(text).compactMapValues(\.self)
+    }
+
+    /// Every option of libpq, with its value in `text` if it has one.
+    private static func read(_ text: String) throws(PostgresError) -> [String: String?] {
         var errorText: UnsafeMutablePointer<CChar>?
         let found = unsafe PQconninfoParse(text, &errorText)
         defer {
@@ -79,11 +162,10 @@ package struct ServerAddress: Equatable, Sendable {
             let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
             throw invalid(isSafe ? message.onOneLine : "invalid syntax")
         }
-        var given: [String: String] = [:]
+        var given: [String: String?] = [:]
         while let keyword = unsafe option.pointee.keyword {
-            if let value = unsafe option.pointee.val {
-                unsafe given[String(cString: keyword)] = String(cString: value)
-            }
+            let value = unsafe option.pointee.val.map { unsafe String(cString: $0) }
+            unsafe given[String(cString: keyword)] = .some(value)
             unsafe option += 1
         }
         return given
@@ -92,6 +174,7 @@ package struct ServerAddress: Equatable, Sendable {
 
 extension ServerAddress: CustomStringConvertible {
     package var description: String {
+        guard !isAmbiguous else { return "the URL's server" }
         let endpoints = hosts.map { "\($0)" }.joined(separator: ",")
         return "\(endpoints)/\(database ?? "")"
     }

@@ -16,10 +16,12 @@ extension ClusterContext {
 
     /// Parses comma-separated master URLs, removing trailing slashes.
     package static func urls(in text: String) throws(Failure) -> [String] {
-        let urls = text.split(separator: ",").map { part in
+        // A password may contain a comma.
+        let separator = text.utf8.contains(UInt8(ascii: "@")) ? /,(?=\s*https?:\/\/)|,$/ : /,/
+        let urls = text.split(separator: separator).map { part in
             var url = part.trimmed
             while url.hasSuffix("/") { url.removeLast() }
-            return String(url)
+            return CredentialURL(String(url))?.escaped ?? String(url)
         }.filter { !$0.isEmpty }
         for url in urls
         where !url.hasPrefix("http://") && !url.hasPrefix("https://")

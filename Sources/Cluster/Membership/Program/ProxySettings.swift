@@ -59,19 +59,16 @@ package struct ProxySettings: Sendable {
     }
 
     private static func checked(_ url: String, of option: String) throws(MemberError) -> String {
-        let form = #/(?:https?|socks5h?)://(?:[^\s@/?#]+@)?([^/]+)/?/#
-        guard let address = url.wholeMatch(of: form)?.1,
-            let (host, port) = SocketAddress.split(String(address)), TLSSettings.isHost(host),
-            port > 0
+        guard let parts = CredentialURL(url),
+            ["http", "https", "socks5", "socks5h"].contains(parts.scheme),
+            ["", "/"].contains(parts.path), parts.options.isEmpty,
+            let (host, port) = SocketAddress.split(parts.hosts), TLSSettings.isHost(host), port > 0
         else {
             throw MemberError(
-                """
-                --\(option) needs a URL with a port, as in http://proxy.example.com:3128. \
-                Percent-encode any special characters in a password
-                """
+                "--\(option) needs a URL with a port, as in http://proxy.example.com:3128"
             )
         }
-        return url
+        return parts.escaped
     }
 
     private static func isException(_ text: String) -> Bool {

@@ -102,10 +102,16 @@ package struct Channel: Equatable, Sendable {
 
     /// The scheme, host and port of `url`.
     package static func origin(of url: String) -> String {
-        let parts = url.split(separator: "://", maxSplits: 1)
-        guard parts.count == 2 else { return "" }
-        let authority = parts[1].prefix { !"/?#".contains($0) }
-        return "\(parts[0])://\(authority.split(separator: "@").last ?? "")"
+        parts(of: url).map { "\($0.scheme)://\($0.hosts)" } ?? ""
+    }
+
+    /// `url` as it is given to libcurl, which would take parts of a password for the host.
+    package static func escaped(_ url: String) -> String {
+        parts(of: url).flatMap { $0.password == nil ? nil : $0.escaped } ?? url
+    }
+
+    private static func parts(of url: String) -> CredentialURL? {
+        CredentialURL(url, hasFreePath: url.lowercased().hasPrefix("http"))
     }
 
     package var hasSecretURL: Bool { type.hasSecretURL || Self.mayHoldSecret(url) }

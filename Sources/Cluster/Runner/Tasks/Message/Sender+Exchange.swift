@@ -107,7 +107,7 @@ extension Sender {
         private func call(_ request: ChannelRequest) -> HTTPCall {
             var call = HTTPCall(
                 method: request.method,
-                url: request.url,
+                url: Channel.escaped(request.url),
                 headers: request.headers + [("User-Agent", "rota/\(rotaVersion)")],
                 body: request.body,
                 timeout: timeLeft,
