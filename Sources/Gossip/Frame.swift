@@ -87,12 +87,12 @@ package enum Frame: Equatable, Sendable {
 }
 
 extension Frame {
-    /// The sender's name, if the frame carries a `Sender`.
-    package var senderName: NodeName? {
+    /// Who sent the frame, if it says so.
+    package var sender: Sender? {
         switch self {
         case .ping(_, target: _, from: let sender), .ack(_, from: let sender), .have(let sender),
             .endOfBatches(let sender):
-            sender.name
+            sender
         case .pingRequest, .nack, .statement, .batch, .want, .requestedBatch, .signal, .signalAck:
             nil
         }
@@ -160,4 +160,15 @@ package enum StreamReply: Equatable, Sendable {
     case audit(ReplicaAuditResponse)
     case pong(Sender)
     case refused(String)
+}
+
+extension StreamReply {
+    /// Who sent the reply, if it says so.
+    package var sender: Sender? {
+        switch self {
+        case .difference(let roster, _), .roster(let roster): roster.sender
+        case .pong(let sender): sender
+        case .batches, .compacted, .chunk, .busy, .tooLarge, .audit, .refused: nil
+        }
+    }
 }

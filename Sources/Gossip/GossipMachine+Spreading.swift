@@ -25,6 +25,15 @@ extension GossipMachine {
         applyNext()
     }
 
+    /// Continues from `position` of another history, and forgets what belonged to the former one.
+    mutating func restart(at position: Position) {
+        changes.dropHeld()
+        changes.quarantined = []
+        changes.pushedThrough = position.revision
+        changes.announcedThrough = min(changes.announcedThrough, position.revision)
+        move(to: position)
+    }
+
     /// Queues `batch` for enough peers that nearly all members get it if each forwards it once.
     mutating func push(
         _ batch: ChangeBatch,

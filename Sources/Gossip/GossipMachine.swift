@@ -29,6 +29,8 @@ package enum GossipEvent: Equatable, Sendable {
     case published(ChangeBatch)
     /// The local replica advanced by means other than gossip.
     case advanced(Position)
+    /// The local replica was replaced by another history, which may be shorter.
+    case replaced(Position)
     /// Sends a signal to the member `to`, or to all present members.
     case sendSignal(Signal, to: NodeName?)
     /// Sets the flags that this peer advertises.
@@ -281,6 +283,7 @@ package struct GossipMachine: Sendable {
         case .installed(let number, let position): handleInstalled(number, position, at: now)
         case .published(let batch): publish(batch, at: now)
         case .advanced(let position): advance(to: position, at: now)
+        case .replaced(let position): restart(at: position)
         case .sendSignal(let signal, let name): sendSignal(signal, to: name, at: now)
         case .flags(let flags): advertise { $0.flags = flags }
         case .load(let load): self.load = load

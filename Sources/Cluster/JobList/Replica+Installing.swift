@@ -22,6 +22,14 @@ extension Replica {
         return copy
     }
 
+    /// Calls `observer` whenever a snapshot has replaced a list that was not empty.
+    ///
+    /// The new position may belong to another history. The observer must not block.
+    package nonisolated func observeReplacements(_ observer: @escaping @Sendable (Position) -> Void)
+    {
+        replacementObservers.withLock { $0.append(observer) }
+    }
+
     package func pauseInstallation() {
         replacement?.isTaken = false
     }
@@ -88,6 +96,10 @@ extension Replica {
         try reopen()
         neededAfter = nil
         recent.restart(at: file.meta.position)
+        if position.revision <= have.revision { fixCount.withLock { $0 += 1 } }
+        for observer in replacementObservers.withLock(\.self) where have != .start {
+            observer(position)
+        }
         notifyObservers()
         return file.meta.position
     }

@@ -18,8 +18,9 @@ package actor Replica: ReplicatedList {
     /// The event loop that runs this actor and the feed's timers.
     package nonisolated let loop: EventLoop
     private nonisolated let observers = Mutex<[@Sendable (Position) -> Void]>([])
+    nonisolated let replacementObservers = Mutex<[@Sendable (Position) -> Void]>([])
     nonisolated let settings: ReplicaSettings
-    /// How often damaged rows were repaired; readers check it, since a repair has no revision.
+    /// How often rows changed without a later revision, as in a repair; readers then list again.
     nonisolated let fixCount = Mutex(0)
     /// Reads pages on a thread and a connection of its own, so that no reader delays a write.
     nonisolated let reader: ReplicaReader

@@ -13,9 +13,9 @@ package enum TailReport: Equatable, Sendable {
     case storeUnavailable(have: Position, StoreError)
     /// The copy could not be written.
     case replicaFailed(ReplicaError)
-    /// The store's history is behind the replica's, or differs at the same revision.
+    /// The store has lost commits that this member has seen in it, so the replica was kept.
     ///
-    /// The store was restored or lost commits. Nothing may run until an operator accepts that.
+    /// Nothing may run until an operator accepts that.
     case regressed(have: Position, store: Position)
 }
 
@@ -123,7 +123,16 @@ package actor StoreTailer {
     private func pull() async -> TailReport {
         let have = await list.position()
         do {
-            let head = try await store.pulse().head
+            var head = try await store.pulse().head
+            if have != head, head.revision <= have.revision {
+                guard let confirmed = try await confirmedHead() else {
+                    return .regressed(have: have, store: head)
+                }
+                head = confirmed
+                if have != head, head.revision <= have.revision {
+                    log?.warning("list.dropped", ["had": "\(have)", "store": "\(head)"])
+                }
+            }
             var plan = TailPlan(have: have, head: head)
             if case .changes = plan.next, !hasTriedSnapshot,
                 try await isFar(have.revision, behind: head.revision)
@@ -148,6 +157,16 @@ package actor StoreTailer {
             return .replicaFailed(error)
         } catch {
             return .storeUnavailable(have: have, .unavailable("\(error)"))
+        }
+    }
+
+    /// The store's position, or `nil` if the store is refused because it has gone backwards.
+    private func confirmedHead() async throws(StoreError) -> Position? {
+        do { return try await store.identify().head } catch {
+            switch error {
+            case .historyRegressed, .anotherStore: return nil
+            default: throw error
+            }
         }
     }
 

@@ -17,15 +17,14 @@ package struct TailPlan: Equatable, Sendable {
 
     /// - Parameters:
     ///   - have: The replica's position.
-    ///   - head: The store's position.
+    ///   - head: The store's position, read later; the store must not have gone backwards.
     package init(have: Position, head: Position) {
         if have == head {
             next = .done(.current(have))
-        } else if have == .start {
-            // For an empty replica, one snapshot is cheaper than the whole history.
+        } else if have == .start || head.revision <= have.revision {
+            // For an empty replica, one snapshot is cheaper than the whole history. One that is
+            // ahead of the store has changes from elsewhere, which must go.
             next = .snapshot
-        } else if head.revision <= have.revision {
-            next = .done(.regressed(have: have, store: head))
         } else {
             next = .changes(after: have.revision)
         }

@@ -40,6 +40,8 @@ package final class HistoryWitness: Sendable {
     private let path: String?
     private let log: DaemonLog?
     private let state: Mutex<State>
+    /// Held while the file is written, so that an older checkpoint never replaces a newer one.
+    private let saving = Mutex(())
 
     /// Creates a witness that persists to the file at `path`, or keeps its state only in memory.
     ///
@@ -82,12 +84,19 @@ package final class HistoryWitness: Sendable {
         if let refusal = state.withLock({ $0.refusal }) { throw refusal }
     }
 
-    /// Records a commit that the store has acknowledged.
-    func recordCommit(_ revision: Revision) {
-        state.withLock { state in
-            guard let seen = state.seen else { return }
-            state.seen?.revision = max(seen.revision, revision)
+    /// Records a revision that the store has acknowledged or shown.
+    ///
+    /// Only this tells a store that went backwards from a job list that came from elsewhere.
+    func record(_ revision: Revision) {
+        let isNews = state.withLock { state in
+            // A new epoch restarts the count of writes, so only a full check may record it.
+            guard let seen = state.seen?.revision, state.refusal == nil,
+                revision.epoch == seen.epoch || seen == .zero, revision > seen
+            else { return false }
+            state.seen?.revision = revision
+            return true
         }
+        if isNews { save() }
     }
 
     /// Counts an acknowledged write as the store does, so that losing even that one is detected.
@@ -125,20 +134,26 @@ package final class HistoryWitness: Sendable {
                 return first
             }
         }
-        let checkpoint = state.withLock { state -> HistoryCheckpoint? in
+        state.withLock { state in
             let isNewEpoch = found.revision.epoch > (state.seen?.revision.epoch ?? 0)
-            let checkpoint = state.seen?.merging(found) ?? found
-            state.seen = checkpoint
+            state.seen = state.seen?.merging(found) ?? found
             state.checkCount += 1
             if isNewEpoch { state.refusal = nil }
             state.needsCheck = state.refusal != nil
-            return state.refusal == nil ? checkpoint : nil
         }
-        guard let checkpoint, let path else { return }
-        do throws(SystemError) {
-            try FileStore.rewrite(path, with: Array("\(checkpoint)\n".utf8))
-        } catch {
-            log?.warning("history.not-saved", ["error": "\(error)"])
+        save()
+    }
+
+    /// Writes the latest checkpoint to the file, unless the store is refused.
+    private func save() {
+        guard let path else { return }
+        saving.withLock { _ in
+            guard let seen = state.withLock({ $0.refusal == nil ? $0.seen : nil }) else { return }
+            do throws(SystemError) {
+                try FileStore.rewrite(path, with: Array("\(seen)\n".utf8))
+            } catch {
+                log?.warning("history.not-saved", ["error": "\(error)"])
+            }
         }
     }
 }

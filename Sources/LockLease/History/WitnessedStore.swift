@@ -170,14 +170,19 @@ extension WitnessedStore {
     }
 
     package func pulse() async throws(StoreError) -> StorePulse {
-        try await reading { try await $0.pulse() }
+        recording(try await reading { try await $0.pulse() })
     }
 
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {
-        try await reading { try await $0.pulse(after: seen, within: limit) }
+        recording(try await reading { try await $0.pulse(after: seen, within: limit) })
+    }
+
+    private func recording(_ pulse: StorePulse) -> StorePulse {
+        witness.record(pulse.head.revision)
+        return pulse
     }
 
     package func openSession(
@@ -238,7 +243,7 @@ extension WitnessedStore {
         let batch = try await writing {
             try await $0.commit(edits, id: id, author: author, posting: writes)
         }
-        witness.recordCommit(batch.position.revision)
+        witness.record(batch.position.revision)
         return batch
     }
 

@@ -26,6 +26,8 @@ extension GossipDriver {
         case .install(let number, let peer, let above):
             await install(number, from: peer, above: above)
             outgoingStreams.release()
+        case .prove(let peer, let address, let name, let position):
+            await prove(peer, at: address, name, position)
         case .catchUp: await catchUp()
         case .upkeep: await runUpkeep()
         case .serve(let socket):
@@ -106,13 +108,18 @@ extension GossipDriver {
         _ request: StreamRequest,
         with peer: PeerAddress
     ) async {
+        // A ping tells the peer nothing, and must also find out that a process is suspended.
+        let isPing = if case .ping = request { true } else { false }
         for address in await addressCache.resolved(peer) {
+            if !isPing, await !admitsStream(with: address) { continue }
             do throws(GossipStreamError) {
                 let reply = try await streamService.send(request, at: address) {
                     post(.connected(number))
                 }
                 // One of a name's addresses may be our own.
-                guard !isOwn(reply) else { continue }
+                guard !isOwn(reply), await admitsStream(with: address, from: reply.sender) else {
+                    continue
+                }
                 return handle(.responded(number, sanitized(reply, from: address)))
             } catch {
                 recordFailure(error, with: peer.text)
@@ -172,6 +179,9 @@ extension GossipDriver {
 
     /// Installs the job list of the member at `address`, which must be ahead of revision `above`.
     func fetchList(from address: SocketAddress, above: Revision) async throws -> Position {
+        guard await admitsStream(with: address) else {
+            throw SnapshotFetchError.gone("the peer has not proven to use the same store")
+        }
         let installation = try await list.beginInstallation()
         do {
             try await streamService.fetch(into: installation, from: address, above: above)

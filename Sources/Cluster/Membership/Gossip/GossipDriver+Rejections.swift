@@ -1,4 +1,4 @@
-// Logs rejected packets and streams with their source, the cause and a fix.
+// Logs gossip's notices, and rejected packets and streams, with their source, the cause and a fix.
 
 internal import Gossip
 internal import Platform
@@ -85,6 +85,35 @@ extension GossipDriver {
                     + "--cluster-key-file",
             ]
         )
+    }
+
+    func logNotice(_ notice: GossipNotice) {
+        switch notice {
+        case .nameTaken(let address):
+            log.error(
+                "gossip.name-taken",
+                [
+                    "by": address.text,
+                    "fix": "two processes have the same --name, perhaps because a data folder was "
+                        + "copied: give one of them another name and an empty folder",
+                ]
+            )
+        case .stalled(let delay):
+            log.warning("gossip.stalled", ["seconds": "\(delay.inSeconds)"])
+        case .clockStepped(let step):
+            log.warning("gossip.clock-stepped", ["seconds": "\(step.inSeconds)"])
+        case .unreachable(let name, let address):
+            log.warning("gossip.unreachable", ["member": name.text, "at": address.text])
+        case .historiesDiffer(let mine, let theirs):
+            log.error(
+                "gossip.histories-differ",
+                ["mine": mine.description, "theirs": theirs.description]
+            )
+        // Already logged, with the reason, when the batch was quarantined.
+        case .quarantined: break
+        case .killUnacknowledged(let run, let name):
+            log.warning("gossip.kill-unanswered", ["run": run.text, "by": name.text])
+        }
     }
 
     /// Warns that `member` advertises an address that others cannot reach.

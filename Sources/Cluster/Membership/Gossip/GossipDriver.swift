@@ -24,6 +24,8 @@ package actor GossipDriver {
         /// Replace the local job list with a peer's snapshot, which must be newer than `above`.
         case install(UInt64, from: PeerAddress, above: Revision)
         case serve(Socket)
+        /// Check that a peer uses this member's store; it may have sent its name and position.
+        case prove(ProvenPeers.Peer, at: SocketAddress, NodeName?, Position?)
         /// Ask the store for the changes that no member could supply.
         case catchUp
         /// Run replica maintenance.
@@ -57,6 +59,9 @@ package actor GossipDriver {
     let settings: GossipSettings
     let list: any ReplicatedList
     let store: StoreTailer?
+    nonisolated let proof: StoreProof?
+    var provenPeers = ProvenPeers()
+    let ownAddress: PeerAddress
     /// When the replica is next checked against its disk, and against another member's.
     var nextScrub: MonotonicInstant?
     var nextAudit: MonotonicInstant?
@@ -100,7 +105,7 @@ package actor GossipDriver {
     nonisolated let rejections = Mutex(GossipCounters())
     private nonisolated let senderKeys = Mutex<[NodeName: KeyID]>([:])
     /// The highest revision that gossip knows the replica to have, or is applying to it.
-    private nonisolated let expected = Mutex(Revision.zero)
+    nonisolated let expected = Mutex(Revision.zero)
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -113,6 +118,7 @@ package actor GossipDriver {
     ///   - settings: Validated here, as a whole.
     ///   - list: The replica that gossip follows and serves.
     ///   - store: Supplies changes that no member can, and decides whose rows are right.
+    ///   - proof: Tells the members of this store from others; `nil` admits all that have the key.
     ///   - log: Receives messages for operators.
     ///   - onChange: Called on gossip's thread, in order; it must not block.
     /// - Throws: All errors in `settings` at once, or a system error.
@@ -120,6 +126,7 @@ package actor GossipDriver {
         settings: GossipSettings,
         list: any ReplicatedList,
         store: StoreTailer? = nil,
+        proof: StoreProof? = nil,
         log: DaemonLog,
         onChange: @escaping @Sendable (GossipUpdate) -> Void
     ) throws(GossipError) {
@@ -153,6 +160,8 @@ package actor GossipDriver {
         self.settings = settings
         self.list = list
         self.store = store
+        self.proof = proof
+        ownAddress = me.address
         self.log = log
         self.onChange = onChange
         self.datagrams = datagrams
@@ -302,8 +311,12 @@ package actor GossipDriver {
         reading = .now
         let actions = machine.handle(event, at: reading.monotonic, wallClock: reading.wall)
         for action in actions { perform(action) }
-        for (packet, addresses) in outgoing.flush() { _ = datagrams?.send(packet, to: addresses) }
+        flushPackets()
         publishMembersIfDue()
+    }
+
+    private func flushPackets() {
+        for (packet, addresses) in outgoing.flush() { _ = datagrams?.send(packet, to: addresses) }
     }
 
     private func perform(_ action: GossipAction) {
@@ -331,7 +344,9 @@ package actor GossipDriver {
             onChange(.members(members))
             scheduleSave()
         case .adoptBootEpoch(let epoch): backgroundQueue.post(.saveBootEpoch(epoch))
-        case .report(let notice): logNotice(notice)
+        case .report(let notice):
+            if case .historiesDiffer = notice { provenPeers.forgetAll() }
+            logNotice(notice)
         case .left: resumeLeaveWaiters()
         case .wake(let due):
             loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.handle(.wake) } }
@@ -341,35 +356,6 @@ package actor GossipDriver {
     /// Handles `event` after the work that is already queued; safe from any thread.
     nonisolated func post(_ event: GossipEvent) {
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(event) } }
-    }
-
-    private func logNotice(_ notice: GossipNotice) {
-        switch notice {
-        case .nameTaken(let address):
-            log.error(
-                "gossip.name-taken",
-                [
-                    "by": address.text,
-                    "fix": "two processes have the same --name, perhaps because a data folder was "
-                        + "copied: give one of them another name and an empty folder",
-                ]
-            )
-        case .stalled(let delay):
-            log.warning("gossip.stalled", ["seconds": "\(delay.inSeconds)"])
-        case .clockStepped(let step):
-            log.warning("gossip.clock-stepped", ["seconds": "\(step.inSeconds)"])
-        case .unreachable(let name, let address):
-            log.warning("gossip.unreachable", ["member": name.text, "at": address.text])
-        case .historiesDiffer(let mine, let theirs):
-            log.error(
-                "gossip.histories-differ",
-                ["mine": mine.description, "theirs": theirs.description]
-            )
-        // Already logged, with the reason, when the batch was quarantined.
-        case .quarantined: break
-        case .killUnacknowledged(let run, let name):
-            log.warning("gossip.kill-unanswered", ["run": run.text, "by": name.text])
-        }
     }
 
     /// Refreshes the copy of the member list that other threads read, at most twice a second.
@@ -424,10 +410,7 @@ package actor GossipDriver {
         received = []
     }
 
-    /// Decrypts a packet, and appends it to `received` if it is from a known member.
-    ///
-    /// Any other sender's packet is handled at once, after those in `received`, so that the reply
-    /// can be limited to its size.
+    /// Decrypts a packet, and accepts it as soon as its sender has proven to use our store.
     private func receive(
         _ bytes: [UInt8],
         from address: SocketAddress,
@@ -438,26 +421,57 @@ package actor GossipDriver {
         case .packet(let plain, let key):
             do throws(UnreadableValue) {
                 let frames = try PacketCodec.decode(plain) { machine.isNew($0) }
-                let filtered = PacketFilter.sanitized(frames, from: address)
-                warn(ofUnreachable: filtered.unreachable, from: address)
-                if let name = filtered.frames.lazy.compactMap(\.senderName).first {
-                    senderKeys.withLock { keys in
-                        if keys[name] != key, keys.count < RosterSnapshot.limit { keys[name] = key }
-                    }
-                }
-                let peer = addressCache.peer(at: address)
-                if memberAddresses.contains(address) {
-                    return received.append(ReceivedPacket(filtered.frames, from: peer))
-                }
-                handlePackets(&received)
-                currentSource = (address, bytes.count)
-                defer { currentSource = nil }
-                handle(.packet(filtered.frames, from: peer))
+                let process = ProvenPeers.Peer.process(PacketCipher.session(of: bytes))
+                let packet = OpenedPacket(
+                    frames: frames,
+                    key: key,
+                    source: address,
+                    size: bytes.count
+                )
+                if isProven(process, sending: frames) { return accept(packet, after: &received) }
+                postpone(.received(packet), until: process, isProvenAt: address)
             } catch {
                 rejections.withLock { $0.malformed += 1 }
                 log.debug("gossip.malformed", ["from": address.description, "why": "\(error)"])
             }
         }
+    }
+
+    /// Appends a packet to `received` if it is from a known member's address.
+    ///
+    /// Any other sender's packet is handled at once, after those in `received`, so that the reply
+    /// can be limited to its size.
+    private func accept(_ packet: OpenedPacket, after received: inout [ReceivedPacket]) {
+        let (key, source) = (packet.key, (address: packet.source, bytes: packet.size))
+        let filtered = PacketFilter.sanitized(packet.frames, from: source.address)
+        warn(ofUnreachable: filtered.unreachable, from: source.address)
+        if let name = filtered.frames.lazy.compactMap(\.sender).first?.name {
+            senderKeys.withLock { keys in
+                if keys[name] != key, keys.count < RosterSnapshot.limit { keys[name] = key }
+            }
+        }
+        let peer = addressCache.peer(at: source.address)
+        if memberAddresses.contains(source.address) {
+            return received.append(ReceivedPacket(filtered.frames, from: peer))
+        }
+        handlePackets(&received)
+        currentSource = source
+        defer { currentSource = nil }
+        handle(.packet(filtered.frames, from: peer))
+    }
+
+    /// Handles or sends the packets that have waited for their peer's proof.
+    func resume(_ packets: [PostponedPacket]) {
+        var received: [ReceivedPacket] = []
+        for packet in packets {
+            switch packet {
+            case .received(let packet): accept(packet, after: &received)
+            case .outgoing(let plain, let address):
+                outgoing.add(encrypted: cipher.encrypt(plain), to: address)
+            }
+        }
+        handlePackets(&received)
+        flushPackets()
     }
 
     /// Whether the rate limit allows this warning to be logged now.
@@ -482,7 +496,15 @@ package actor GossipDriver {
             if memberAddresses.contains(address) {
                 outgoing.add(frames, to: address) { cipher.encrypt(PacketCodec.encode($0)) }
             } else if let plain = encode(frames, toNonMember: address) {
-                outgoing.add(encrypted: cipher.encrypt(plain), to: address)
+                if currentSource?.address == address || isProven(.address(address)) {
+                    outgoing.add(encrypted: cipher.encrypt(plain), to: address)
+                } else {
+                    postpone(
+                        .outgoing(plain, to: address),
+                        until: .address(address),
+                        isProvenAt: address
+                    )
+                }
             }
         }
     }
@@ -524,7 +546,12 @@ package actor GossipDriver {
     }
 
     /// Answers a peer's ping, or compares our member list with the one in its request.
-    func reply(to request: StreamRequest, from address: SocketAddress?) -> StreamReply {
+    func reply(to request: StreamRequest, from address: SocketAddress?) async -> StreamReply {
+        if let (sender, advertised) = origin(of: request) {
+            guard let origin = advertised.flatMap({ SocketAddress($0.text) }) ?? address,
+                await admitsStream(with: origin, from: sender)
+            else { return .refused("this member has no proof that both use the same store") }
+        }
         requestCount += 1
         switch request {
         case .pushPull(let roster):
@@ -535,6 +562,16 @@ package actor GossipDriver {
         }
         return replies.removeValue(forKey: requestCount)
             ?? .refused("this member could not compare member lists for this request")
+    }
+
+    /// Who has sent a request that can change our member list, and where it listens.
+    private func origin(of request: StreamRequest) -> (Sender, PeerAddress?)? {
+        switch request {
+        case .compare(let hashes): (hashes.sender, hashes.statement.member.address)
+        case .pushPull(let roster):
+            (roster.sender, members.first { $0.name == roster.sender.name }?.address)
+        case .ping, .pull, .snapshot, .audit: nil
+        }
     }
 
     /// Whether the driver has started, which loads the replica's position.

@@ -77,12 +77,15 @@ struct PacketCipher {
         )
         guard let plain = opened else { return .refused(.foreign) }
         // Check for replays only after authentication, so forged packets cannot move a window.
-        let sender = Self.number(packet[4..<12])
+        let sender = Self.session(of: packet)
         guard sender != session, windows.accept(Self.number(packet[12..<20]), of: sender) else {
             return .refused(.replayed)
         }
         return .packet(plain, under: id)
     }
+
+    /// The session of the process that sent `packet`, which must have been decrypted.
+    static func session(of packet: [UInt8]) -> UInt64 { number(packet[4..<12]) }
 
     /// Copies `header` into the additional data, and its session and counter into the nonce.
     private mutating func prepareNonceAndAdditionalData(_ header: ArraySlice<UInt8>) {

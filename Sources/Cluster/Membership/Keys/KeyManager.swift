@@ -211,17 +211,24 @@ package final class KeyManager: Sendable {
         )
         let key = MemberDocument.key(of: local.name)
         let record = try await store.object(key)
-        if let record, !record.isDeleted, record.body == document.body { return }
+        let isCurrent = record?.isDeleted == false && record?.body == document.body
+        // Every process commits once: that is how other members recognize its store.
+        if isCurrent, !gossip.needsRegistration { return }
         guard MemberRemoval(record)?.bars(keys.ring) != true else {
             log.error("member.removed", ["why": "\(MemberRemoval.removedError(of: local.name))"])
             return removalFlag.withLock { $0 = true }
         }
         // Expect this version, so that a concurrent removal is not overwritten.
-        try await commit([Self.edit(key, document.body, expecting: Self.unchanged(record))])
+        let edit = Self.edit(key, document.body, expecting: Self.unchanged(record))
+        await gossip.recordRegistration(at: try await commit([edit]))
     }
 
-    /// Commits `edits` as this member, and gossips the batch at once.
-    func commit(_ edits: [ObjectEdit], audit: AuditEntry? = nil) async throws(StoreError) {
+    /// Commits `edits` as this member, and gossips the batch at once, and returns its revision.
+    @discardableResult
+    func commit(
+        _ edits: [ObjectEdit],
+        audit: AuditEntry? = nil
+    ) async throws(StoreError) -> Revision {
         let id = RequestID(Self.randomID())
         let batch = try await store.commit(
             edits,
@@ -231,8 +238,8 @@ package final class KeyManager: Sendable {
         )
         // A lagging replica gets the batch when it catches up from the store's log.
         let outcome = await ifSuccessful { try await replica.apply([batch]) }
-        guard case .applied(batch.position)? = outcome else { return }
-        gossip.publish(batch)
+        if case .applied(batch.position)? = outcome { gossip.publish(batch) }
+        return batch.position.revision
     }
 
     private static func randomID() -> String { Hashing.digest(SecureRandom.bytes(16)).description }

@@ -95,9 +95,11 @@ package struct MemberServices: Sendable {
             settings: settings(plan, keys),
             list: replica,
             store: tailer,
+            proof: StoreProof(store: store, replica: replica),
             log: log,
             onChange: onChange
         )
+        replica.observeReplacements { [weak gossip] in gossip?.listReplaced(at: $0) }
         return MemberServices(
             store: store.namingJobs(by: replica.jobNames),
             monitor: monitor,
