@@ -103,6 +103,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case reopenedTimes
     /// The notifier takes reports of the masters' problems, and of mails that nodes have sent.
     case problemReports
+    /// Nodes start nothing and send nothing while the cluster is on hold.
+    case clusterHold
 
     package var since: Release {
         switch self {
@@ -116,7 +118,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
-        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports:
+        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold:
             Release(0, 5, 0)
         }
     }
@@ -135,7 +137,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
-            .problemReports:
+            .problemReports, .clusterHold:
             false
         }
     }

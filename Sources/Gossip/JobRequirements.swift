@@ -62,7 +62,7 @@ extension ClusterFeature {
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
-            .problemReports:
+            .problemReports, .clusterHold:
             false
         }
     }

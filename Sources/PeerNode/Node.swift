@@ -60,6 +60,7 @@ package struct Node: Sendable {
                 return true
             }
             if await context.runner.open() {
+                await context.dispatcher.handle(.held(true))
                 await context.keys.syncAtStart()
                 await context.gossip.start()
                 group.addTask {
@@ -93,6 +94,7 @@ extension NodeContext {
             { await dispatcher.run() },
             { await maintainSession() },
             { await routeEvents() },
+            { await followHold() },
             { await follower.run(under: monitor) },
             { await watch.run(under: monitor) },
             { await server.renewCertificates(by: client, gossip, under: monitor) },

@@ -1046,6 +1046,7 @@ export default {
   'awaits-backfill-turn': '在 {author} 发起的补跑中排队',
   'awaits-precondition': '等待前置任务，直到 {until}',
   'awaits-resume': '等待任务的暂停结束',
+  'awaits-release': '等待集群解除挂起：{reason}',
   'awaits-part': '等待[[ {node} ||节点]]接手分片 {part}',
   'awaits-build': '等待 {app} 的 build 不低于 {build} 的 Worker',
   'awaits-node': '等待[[ {node} ||节点]]接手',
@@ -1095,6 +1096,7 @@ export default {
   'make-up-for-some': '最多追补 {limit} 次',
 
   // What keeps all messages from people.
+  'cluster-on-hold': '集群自 {since} 起被 {author} 挂起，不会启动任务，也不会发送消息：{reason}',
   'all-drained': '所有节点均已排空，任务无法启动',
   'no-sessions': '存储未续期任何节点的会话，任务无法启动：存储已满、只读或无法连接',
   'events-lost': '存储删除了尚未读取的事件，{at} 之前失败的运行可能没有告警：请检查这些运行和存储的剩余空间',

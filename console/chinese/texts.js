@@ -83,6 +83,7 @@ export default {
   'A policy defines who is notified of which problems.': '告警策略决定出现哪些问题时通知谁。',
   'A pool limits concurrent runs across several jobs.': '资源池可统一限制多个任务的运行。',
   'a restore is unfinished': '备份恢复未完成',
+  'the cluster is on hold': '集群已挂起',
   'a clock was ahead': '时钟曾经偏快',
   "a run's output cannot be mailed": '运行的输出无法通过邮件发送',
   'a run is killed': '运行被终止',
@@ -543,6 +544,7 @@ export default {
   'No new alerts are sent during the silence. Runs are not affected.': '在此期间不再发送相关的新告警，运行不受影响。',
   'No node picked up the run. Check which nodes the job can run on, and whether its pool is full.':
     '没有节点领取此次运行。请检查任务可在哪些节点运行，以及资源池是否已满。',
+  'The cluster is on hold': '集群已挂起',
   'No nodes available': '没有可用的节点',
   'No one has been notified': '尚未通知任何人',
   'No one is notified': '不通知任何人',

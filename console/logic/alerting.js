@@ -41,6 +41,7 @@ const kindTexts = () => ({
   'value-missing': t`a secret has no value`,
   restore: t`a restore is unfinished`,
   'decided-ahead': t`a clock was ahead`,
+  hold: t`the cluster is on hold`,
 });
 
 /** @param {string} kind */

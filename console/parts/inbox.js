@@ -123,7 +123,7 @@ export function troubleStory(trouble) {
  * @param {Trouble} trouble
  */
 function lead({ kind, job, run, hint, instant, troubles }) {
-  if (kind === 'restore' || kind === 'sealed' || troubles?.[0] === 'decided-ahead') return h('code', hint);
+  if (['restore', 'sealed', 'hold'].includes(kind) || troubles?.[0] === 'decided-ahead') return h('code', hint);
   if (kind === 'messages') return linkButton(t`Channels`, 'channels');
   if (kind === 'worker') return linkButton(t`Workers`, 'workers');
   if (kind === 'timers') return linkButton(t`Timers`, 'timers', job);

@@ -42,10 +42,11 @@ async function load(limit) {
 function verdict({ members, troubles: { total = 0, items, elsewhere = {} }, jobs, running }, isCurrent) {
   const nodes = members.filter(member => member.role === 'node' && member.state !== 'left');
   const able = nodes.filter(node => node.state === 'alive' && !node.draining).length;
+  const isHeld = items.some(({ kind }) => kind === 'hold');
   const [state, words] = !isCurrent
     ? ['new', t`Cluster status unknown`]
-    : !able
-      ? ['lost', t`No nodes available`]
+    : !able || isHeld
+      ? ['lost', isHeld ? t`The cluster is on hold` : t`No nodes available`]
       : items.some(({ kind, job }) => !job && kind !== 'homeless')
         ? ['lost', t`The cluster needs attention`]
         : total

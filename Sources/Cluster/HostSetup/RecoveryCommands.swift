@@ -47,6 +47,13 @@ package enum RecoveryCommands {
         ]
     )
 
+    /// The flag with which a command on a restored store holds the cluster first.
+    package static let holdOption = Option.flag(
+        "hold",
+        "Hold the cluster first, so that nothing starts or is sent"
+    )
+    package static let holdNote = "The cluster is on hold. To let it work: rota cluster release"
+
     package static let recoverCommand = Command(
         "recover",
         "Sets up a master on this host for a cluster that has lost all its masters",
@@ -107,7 +114,6 @@ package enum RecoveryCommands {
         }
         let path = "\(folder)/\(file.name)"
         try FileStore.replace(path, with: file.bytes)
-        try FileStore.sync(folder)
         return path
     }
 

@@ -1,8 +1,10 @@
 // `rota-master store …`: commands that administer the store directly.
 
 internal import CommandTable
+internal import HostSetup
 internal import LockLease
 internal import Membership
+internal import Operations
 internal import Platform
 internal import StoreOpening
 internal import Vocabulary
@@ -35,7 +37,8 @@ enum StoreCommands {
                     "yes",
                     short: "y",
                     "Accept the store; without this flag, only show what would happen"
-                )
+                ),
+                RecoveryCommands.holdOption,
             ],
             examples: [
                 Example(
@@ -70,7 +73,7 @@ enum StoreCommands {
             throw MemberError("there is no store at \(path). Check the path")
         }
         switch invocation.path.last {
-        case "accept": return try await accept(url, isConfirmed: invocation.flag("yes"))
+        case "accept": return try await accept(url, invocation)
         case "backup": return try await backUp(url, to: invocation.text("to"))
         case "move": return try await MoveCommand.run(invocation, from: url)
         default: return try await show(url)
@@ -91,10 +94,10 @@ enum StoreCommands {
         return 0
     }
 
-    private static func accept(_ url: String, isConfirmed: Bool) async throws -> Int32 {
+    private static func accept(_ url: String, _ invocation: Invocation) async throws -> Int32 {
         let store = try openStore(url, mustExist: true)
         let identity = try await store.identify()
-        guard isConfirmed else {
+        guard invocation.flag("yes") else {
             let open = try await store.sessions().map(\.openRuns).reduce(0, +)
             print(
                 """
@@ -106,8 +109,18 @@ enum StoreCommands {
             )
             return 1
         }
+        let holds = invocation.flag(RecoveryCommands.holdOption.name)
+        if holds {
+            try await HoldService.hold(
+                in: store,
+                because: "the store was restored",
+                by: .command("store accept"),
+                at: SystemClock.wall
+            )
+        }
         let accepted = try await store.acceptHistory()
-        print("Accepted at \(HistoryCheckpoint(accepted).progress). Members resume automatically")
+        let next = holds ? RecoveryCommands.holdNote : "Members resume automatically"
+        print("Accepted at \(HistoryCheckpoint(accepted).progress). \(next)")
         return 0
     }
 

@@ -21,6 +21,8 @@ package struct Diagnosis: Equatable, Sendable {
     package enum Obstacle: Equatable, Sendable {
         /// The store would refuse a claim.
         case refused(ClaimRefusal)
+        /// The whole cluster is on hold, for this reason.
+        case hold(String)
         /// No node is eligible; the value gives each node's reason.
         case noNode(Reason)
         case noWorker(app: String)
@@ -68,6 +70,7 @@ package struct Diagnosis: Equatable, Sendable {
         let waits = Reasons.waits
         switch obstacle {
         case .refused(let refusal): return refusal.reason(for: start)
+        case .hold(let reason): return waits.awaitsRelease(reason)
         case .noNode(let nodes): return waits.awaitsEligibleNode(nodes)
         case .noWorker(let app): return waits.awaitsWorker(app)
         case .noBuild(let app, let build): return waits.awaitsBuild(app, build)

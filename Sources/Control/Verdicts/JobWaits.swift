@@ -46,7 +46,7 @@ package struct JobWaits: Sendable {
         )
     }
 
-    /// The first obstacle in the order: pause, time, overlap, placement, the store, the nodes.
+    /// The first obstacle in the order: pause, time, hold, overlap, placement, the store, the nodes.
     private func obstacle(to work: Diagnosis.Work, _ start: Trigger?) -> Diagnosis.Obstacle {
         // The store enforces only a pause without an end, and the nodes enforce the others.
         if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }
@@ -55,6 +55,7 @@ package struct JobWaits: Sendable {
         if let start, isFirst ? first?.refusal == .notDue : start.notBefore > now {
             return .refused(.notDue)
         }
+        if let reason = nodes.holdReason { return .hold(reason) }
         if start?.cause.isBackfill == true, !isFirst { return .earlierBackfill }
         if start != nil, first?.refusal == .overlap { return .refused(.overlap) }
         guard !placement.eligible.isEmpty else { return placement.obstacle(to: job.spec) }
@@ -115,7 +116,7 @@ package struct JobWaits: Sendable {
 
     private func isExpected(_ obstacle: Diagnosis.Obstacle, for cause: Cause?) -> Bool {
         switch obstacle {
-        case .refused, .earlierBackfill, .noNode, .noWorker, .missingPing: return true
+        case .refused, .hold, .earlierBackfill, .noNode, .noWorker, .missingPing: return true
         case .noBuild: return false
         case .busySlots where cause?.isBackfill == true: return true
         case .busySlots, .busyWorkers, .ineligibleOwner, .unclaimed:

@@ -26,6 +26,8 @@ package struct NodeFacts: Sendable {
     package var namesJobs = true
     /// Whether several tenants have jobs, and so leave slots to each other.
     package var hasSeveralTenants = true
+    /// The reason of the cluster's hold, during which no node claims anything.
+    package var holdReason: String?
     private let byName: [NodeName: Member]
 
     package init(_ members: [Member]) {

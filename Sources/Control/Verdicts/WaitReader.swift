@@ -47,6 +47,7 @@ package struct WaitReader {
         let query = ClaimQuery(jobs: Set(jobs.keys), timers: Set(timed.keys))
         let dryRun = try await convertingErrors { try await store.dryRunClaims(query) }
         var nodes = nodes
+        nodes.holdReason = try await replica.hold()?.reason
         let present = Set(nodes.members.filter(\.isPresent).map(\.name))
         nodes.failedChecks = try await store.healthReports(present: present, at: dryRun.clock)
             .checks

@@ -49,6 +49,10 @@ package final class WaitReasons: Catalogue {
         "for its upstream jobs, until {until}"
     )
     package let awaitsResume = PlainSentence("awaits-resume", "for its job's pause to end")
+    package let awaitsRelease = Sentence<String>(
+        "awaits-release",
+        "for the cluster's hold to be released: {reason}"
+    )
     package let awaitsShard = Sentence<NodeName?, String>(
         "awaits-part",
         "for [[{node}||a node]] to claim shard {part}"

@@ -1,7 +1,9 @@
 // The notifier, which tracks incidents and sends messages on one node at a time.
 
 internal import CronEval
+internal import JobList
 internal import LockLease
+internal import Manifests
 internal import Messages
 internal import Operations
 internal import Platform
@@ -89,6 +91,10 @@ package struct Notifier: Sendable {
             guard await Task.pause(for: rest) else { return }
             let members = host.members
             let current = needsRules ? await ifSuccessful { try await rules.current() } : nil
+            // If this cannot be read, `send` still refuses during a hold.
+            if let isHeld = await ifSuccessful({ try await host.replica.hold() != nil }) {
+                wakeUp.queue.yield(.held(isHeld))
+            }
             wakeUp.queue.yield(.storeError(host.monitor.lastStoreError))
             wakeUp.queue.yield(.woke(members, current))
         }

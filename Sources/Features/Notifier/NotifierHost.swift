@@ -57,6 +57,9 @@ extension SendingHost {
         var decryptor = SecretDecryptor(replica, vault: vault)
         let secrets: DecryptedSecrets
         do throws(Problem) {
+            guard try await replica.hold() == nil else {
+                return Attempt(.later, "the cluster is on hold")
+            }
             secrets = try await decryptor.decrypt(names, of: key.tenant)
         } catch { return Attempt(.later, error.detail) }
         if let name = names.first(where: { secrets.values[$0] == nil }) {

@@ -30,6 +30,8 @@ package struct NotifierMachine {
         case signalled
         /// The node is stopping: start no request, record the responses, and give up leadership.
         case stopping
+        /// Whether the cluster is on hold, in which case no node is the notifier.
+        case held(Bool)
         case leadership(Leadership)
         case recoveredState(RecoveredState)
         case input(RoundInput)
@@ -87,6 +89,7 @@ package struct NotifierMachine {
     private var isCommitting = false
     private var isCommitFailing = false
     private var isStopping = false
+    private var isHeld = false
     private var isSignalled = false
     private var isTickDue = true
     /// Whether the last action was to read a round's input, in which case sending goes next.
@@ -132,6 +135,7 @@ package struct NotifierMachine {
         case .storeError(let error): storeError = error
         case .signalled: isSignalled = true
         case .stopping: isStopping = true
+        case .held(let isHeld): self.isHeld = isHeld
         case .leadership(let leadership): apply(leadership, at: now)
         case .recoveredState(let recoveredState):
             finishRead()
@@ -211,9 +215,10 @@ package struct NotifierMachine {
     private mutating func apply(_ leadership: Leadership, at now: Moment) {
         finishRead()
         health.record(leadership)
-        guard !isStopping, election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall)
+        guard !isStopping, !isHeld,
+            election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall)
         else {
-            isTickDue = election.isVacant
+            isTickDue = election.isVacant && !isHeld
             pausedUntil = now.monotonic + Self.retryPause
             return
         }
@@ -301,18 +306,18 @@ package struct NotifierMachine {
         guard leaderTerm?.committer.pending.hasWrites == false else { return true }
         leaderTerm?.committer.record.node = ""
         phase = .leaving
-        // Stopping is not a fault, so the node may lead again as soon as it is back.
-        guard !isStopping else { return true }
+        // Neither is a fault, so the node may lead again as soon as it is back.
+        guard !isStopping, !isHeld else { return true }
         leaderTerm?.committer.record.handOvers[me.text] = now.wall
         actions.append(.log(.handsOver))
         return true
     }
 
-    /// Whether this node should give up the leadership, because it is stopping or another is
-    /// fitter.
+    /// Whether this node should give up the leadership, because it is stopping, the cluster is on
+    /// hold, or another node is fitter.
     private func isLeaving(at now: Moment) -> Bool {
         guard let leaderTerm else { return false }
-        return isStopping
+        return isStopping || isHeld
             || election.shouldHandOver(
                 leaderTerm.committer.record,
                 failing: leaderTerm.failingChannels,

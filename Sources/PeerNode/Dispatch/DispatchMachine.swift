@@ -27,6 +27,8 @@ package struct DispatchMachine: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)
+        /// Whether the whole cluster is on hold, or may be.
+        case held(Bool)
         /// Whether the host can start tasks, as the runner's last start or trial start has shown.
         case host(canStart: Bool)
         /// Whether the runner process is too old to enforce this host's restrictions on tasks, and
@@ -127,6 +129,7 @@ package struct DispatchMachine: Sendable {
     private var recovery = OutageRecovery()
     private var sticky = StickyJobFinder()
     private var isDraining = false
+    private(set) var isHeld = false
     private var canStart = true
     private(set) var isRunnerOutdated = false
     private(set) var isStopping = false
@@ -170,6 +173,7 @@ package struct DispatchMachine: Sendable {
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
         case .trusted(let session, let until): return updateTrust(session, until: until, at: now)
         case .draining(let isDraining): self.isDraining = isDraining || isStopping
+        case .held(let isHeld): self.isHeld = isHeld
         case .host(let canStart): self.canStart = canStart
         case .runner(let isOutdated): isRunnerOutdated = isOutdated
         case .stopping:
@@ -274,7 +278,7 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    var acceptsRuns: Bool { !isDraining && canStart && !isRunnerOutdated }
+    var acceptsRuns: Bool { !isDraining && !isHeld && canStart && !isRunnerOutdated }
 
     // MARK: The scheduler's actions
 

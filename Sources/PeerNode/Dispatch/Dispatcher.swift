@@ -103,6 +103,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     }
 
     var acceptsWorkerRuns: Bool { machine.workerCapacity > 0 }
+    var isHeld: Bool { machine.isHeld }
     var takenSlots: Int { machine.takenSlots }
     var workerPlacement: WorkerPlacement { machine.scheduler.workerPlacement }
 

@@ -20,14 +20,4 @@ extension HostUser {
         }
         return try await work()
     }
-
-    /// The owner of the file at `path`, with numeric ids only; `nil` if the file does not exist.
-    package static func owner(of path: String) -> Self? {
-        FileStore.status(of: path).map { Self(userID: $0.st_uid, groupID: $0.st_gid) }
-    }
-
-    /// Creates a user from numeric ids alone, which is enough for file access.
-    package init(userID: UInt32, groupID: UInt32) {
-        self.init(name: "\(userID)", userID: userID, groupID: groupID)
-    }
 }

@@ -1,5 +1,6 @@
 // Looking up this host's users through its name service.
 
+internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
@@ -44,6 +45,31 @@ extension HostUser {
     package static func named(_ name: String) throws(SystemError) -> Self? {
         guard !name.utf8.contains(0) else { return nil }
         return try unsafe lookUp("user \(name)") { unsafe getpwnam_r(name, $0, $1, $2, $3) }
+    }
+
+    /// The owner of the file at `path`, with the file's group; `nil` if the file does not exist.
+    ///
+    /// An owner that the host's name service does not know is named by its number.
+    package static func owner(of path: String) -> Self? {
+        guard let (id, group) = FileStore.status(of: path).map({ ($0.st_uid, $0.st_gid) }) else {
+            return nil
+        }
+        let found = ifAvailable {
+            try unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) }
+        }
+        return Self(
+            name: found?.name ?? "\(id)",
+            userID: id,
+            groupID: group,
+            groups: Set([group] + (found?.groups ?? [])).sorted(),
+            home: found?.home ?? "/",
+            shell: found?.shell ?? "/bin/sh"
+        )
+    }
+
+    /// Creates a user from numeric ids alone, which is enough for file access.
+    package init(userID: UInt32, groupID: UInt32) {
+        self.init(name: "\(userID)", userID: userID, groupID: groupID)
     }
 
     private typealias ResultPointer = UnsafeMutablePointer<UnsafeMutablePointer<passwd>?>

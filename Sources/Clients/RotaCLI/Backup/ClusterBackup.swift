@@ -30,6 +30,12 @@ struct ClusterBackup: CommandHandler {
         tenant: rota token list, rota user list
         """
 
+    static let hold = Option.flag(
+        "hold",
+        "Hold the cluster first, so that nothing starts or is sent"
+    )
+    .excluding(secretsOnly.name)
+
     let session: Session
 
     func backUp() async throws(Failure) {
@@ -85,9 +91,15 @@ struct ClusterBackup: CommandHandler {
         }
         try await checkSizes(in: file)
         _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head))
+        // Only now, so that a cluster in use, which refuses the restore, is not held by mistake.
+        if given.has(Self.hold) {
+            _ = try await HoldCommands(session: session).hold(because: "restored from a backup")
+        }
         session.clearProgress()
         session.printNote(
-            "If the old cluster is still running, stop it now, or both will start every job."
+            given.has(Self.hold)
+                ? "The cluster is on hold. To let it work: rota cluster release"
+                : "If the old cluster is still running, stop it now, or both will start every job."
         )
         let (taken, revision) = try await send(file, at: path, with: recovery)
         api.forgetMissingTenant()

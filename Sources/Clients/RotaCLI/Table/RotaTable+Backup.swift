@@ -24,12 +24,12 @@ extension RotaTable {
             "cluster restore",
             "Restore a backup into a new, empty cluster",
             details: """
-                Stop the old cluster first, or both will run the jobs. The new one may have \
+                Stop the old cluster first, or add --hold; otherwise both will run the jobs. The new one may have \
                 another kind of store, and other nodes. Whatever was due since the backup is \
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
             arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
-            options: [ClusterBackup.recoveryFile, ClusterBackup.secretsOnly],
+            options: [ClusterBackup.recoveryFile, ClusterBackup.secretsOnly, ClusterBackup.hold],
             examples: [
                 "rota cluster restore rota.backup": "Restore while the new cluster is running."
             ]

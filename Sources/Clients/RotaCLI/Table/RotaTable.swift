@@ -175,6 +175,24 @@ package enum RotaTable {
             examples: ["rota node undrain n2": "Return the node to service after maintenance."]
         ).handled(by: Nodes.undrain),
         Command(
+            "cluster hold",
+            "Start no runs and send no messages, for all tenants",
+            details: """
+                Runs in progress continue, and jobs can still be edited. Timers, manual starts and \
+                messages wait for the release.
+                """,
+            options: [HoldCommands.reason, confirmed],
+            examples: [
+                "rota cluster hold --reason 'database maintenance' --yes": "Hold the cluster."
+            ]
+        ).handled(by: HoldCommands.hold),
+        Command(
+            "cluster release",
+            "End the cluster's hold",
+            details: "Each job's misfire policy decides about the times that it has missed.",
+            examples: ["rota cluster release": "Let jobs start again."]
+        ).handled(by: HoldCommands.release),
+        Command(
             "node forget",
             "Remove a retired node or master, and keep the cluster's keys",
             details: """

@@ -1,4 +1,4 @@
-// Routes that list, drain and remove nodes.
+// Routes that list, drain and remove nodes, and that hold all of them.
 
 internal import Membership
 internal import API
@@ -8,7 +8,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The routes under `/v1/nodes`.
+/// The routes under `/v1/nodes`, and those of the cluster's hold.
 struct NodeRoutes: RouteGroup {
     let master: MasterContext
 
@@ -29,6 +29,12 @@ struct NodeRoutes: RouteGroup {
         Route(Endpoints.undrainNode, .to(.drainNode)) { request in
             try await change(request, to: nil)
         }
+        Route(Endpoints.holdCluster, .to(.holdCluster)) { request in
+            try await setHold(reason: request.body.reason, as: caller(request))
+        }
+        Route(Endpoints.releaseCluster, .to(.holdCluster)) { request in
+            try await setHold(reason: nil, as: caller(request))
+        }
         Route(Endpoints.forgetMember, .clusterRole(.admin)) { request in
             let name = request.path
             let audit = master.audit("node.forget", name.text, request.call)
@@ -44,6 +50,16 @@ struct NodeRoutes: RouteGroup {
             let audit = master.audit("node.delete", request.path.text, request.call)
             return try await MemberRemover(master: master, name: request.path).remove(audit: audit)
         }
+    }
+
+    private func setHold(
+        reason: String?,
+        as caller: Caller
+    ) async throws(Problem) -> Reply<HoldView> {
+        var view = HoldView()
+        view.isHeld = reason != nil
+        view.revision = try await operations.holds.set(reason: reason, as: caller)
+        return .json(view, headers: [view.revision.header])
     }
 
     /// Drains the node, or lets it take runs again if `drain` is `nil`.

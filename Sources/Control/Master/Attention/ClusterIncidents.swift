@@ -4,6 +4,8 @@ internal import API
 internal import Notifier
 internal import Verdicts
 internal import Gossip
+internal import JobList
+internal import Manifests
 internal import MemberAPI
 internal import Messages
 internal import Operations
@@ -35,6 +37,11 @@ struct ClusterIncidents {
             let subject = DroppedWork.topic(in: owner).subject
             let view = AttentionView(.restore, reason, hint: "rota incident ack \(subject)")
             entries.append(entry(.restore, subject, view, of: owner))
+        }
+        if let hold = try await master.replica.hold() {
+            let reason = Reasons.health.onHold(hold.since, hold.author, hold.reason)
+            let view = AttentionView(.hold, reason, hint: "rota cluster release")
+            entries.append(entry(.hold, "hold", view, since: hold.since))
         }
         // When no node works, the missing notifier needs no entry of its own.
         for incident in try await master.notifierIncidents(of: tenant)
@@ -95,7 +102,8 @@ extension AttentionView {
 extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
     func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierIncident] {
-        try await operations.messages.notifierIncidents(
+        guard try await replica.hold() == nil else { return [] }
+        return try await operations.messages.notifierIncidents(
             of: tenant,
             nodesSince: nodeWatch.aliveSince
         )

@@ -4,6 +4,7 @@ internal import API
 internal import Notifier
 internal import JobList
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Messages
@@ -89,13 +90,15 @@ struct CurrentIncidents {
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
         let summary = try await master.editor.timerSummary()
+        // The hold has an entry of its own, which explains all that is late since.
+        let held = try await master.replica.hold()?.since.duration(to: master.clock.now) ?? .zero
         let incidents = try await Problem.translating {
             try await TimerIncident.all(
                 in: summary,
                 of: tenant,
                 on: master,
                 among: master.members,
-                lateness: master.settings.timings.overdueWork
+                lateness: master.settings.timings.overdueWork + max(.zero, held)
             )
         }
         return incidents.map { key, incident in
@@ -248,12 +251,13 @@ extension CurrentIncidents.Entry {
         return values["note"].flatMap(Reason.init(decoding:))
     }
 
-    /// The sort key: problems of members, of the cluster, of jobs, then failed runs, newest first.
+    /// The sort key: a hold, problems of members, of the cluster, of jobs, then failed runs, newest first.
     fileprivate var order: (Int, Duration, Int, String) {
         let kind = incident.topic.kind
         let isFailure = AttentionView.Kind(kind) == .failing
         return (
-            kind.subject == .member ? 0 : !kind.isOfJob ? 1 : isFailure ? 3 : 2,
+            kind == .hold
+                ? -1 : kind.subject == .member ? 0 : !kind.isOfJob ? 1 : isFailure ? 3 : 2,
             isFailure ? incident.last.duration(to: .epoch) : .zero,
             kind.rank, incident.topic.subject + " " + incident.id
         )

@@ -29,6 +29,13 @@ package final class HealthReasons: Catalogue {
         "the {kind} {name} is missing a secret value, so anything that uses it fails or waits"
     )
     package let allDrained = PlainSentence("all-drained", "every node is drained, so no job starts")
+    package let onHold = Sentence<Instant, String, String>(
+        "cluster-on-hold",
+        """
+        the cluster is on hold since {since}, by {author}, so no job starts and no message is \
+        sent: {reason}
+        """
+    )
     package let noSessions = PlainSentence(
         "no-sessions",
         """

@@ -45,7 +45,7 @@ struct TenantSnapshot {
         if await !master.upcoming.shardedJobs(of: tenant, at: master.clock.now).isComplete {
             entries.append(master.entry(ofOwn: Reasons.health.stillReading(), in: tenant))
         }
-        try await findWaitsForNodes()
+        if try await master.replica.hold() == nil { try await findWaitsForNodes() }
         entries += try await BlockingRuns(master: master).entries(among: open)
     }
 

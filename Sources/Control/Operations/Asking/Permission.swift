@@ -24,6 +24,8 @@ package enum Permission: CaseIterable, Sendable {
     case applyManifests
     case backUpCluster
     case restoreCluster
+    /// Holding the whole cluster, and releasing it.
+    case holdCluster
     case editTenant
     /// Creating and removing tenants, and setting their quotas.
     case governTenants
@@ -42,7 +44,7 @@ package enum Permission: CaseIterable, Sendable {
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
         case .backUpCluster, .restoreCluster, .editTenant, .governTenants, .manageUsers,
-            .manageTokens, .governAccess, .readAudit:
+            .manageTokens, .governAccess, .readAudit, .holdCluster:
             .admin
         }
     }
@@ -50,7 +52,9 @@ package enum Permission: CaseIterable, Sendable {
     /// Whether the permission covers resources shared by all tenants, and so needs a cluster role.
     package var isClusterWide: Bool {
         switch self {
-        case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
+        case .drainNode, .backUpCluster, .restoreCluster, .holdCluster, .governTenants,
+            .governAccess:
+            true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
             .markRun, .approveRun, .changeTimers, .sendMessage, .silenceIncidents,
             .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,

@@ -55,7 +55,7 @@ extension Editor {
     }
 
     /// Waits until this member's replica has reached `head`.
-    func catchUp(to head: Revision) async throws(Problem) {
+    package func catchUp(to head: Revision) async throws(Problem) {
         // Retry, since a shared pull fails for all callers if the one that began it is cancelled.
         var pulls = 0
         while await replica.position().revision < head {

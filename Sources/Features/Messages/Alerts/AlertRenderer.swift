@@ -52,6 +52,7 @@ package struct AlertRenderer {
         case .refused, .declarationRefused: localized("REFUSED", "被拒绝")
         case .leftovers: localized("PROCESSES ENDED", "遗留进程被结束")
         case .unsentMail: localized("MAIL NOT SENT", "邮件未发出")
+        case .hold: localized("ON HOLD", "已挂起")
         case .decidedAhead: localized("CLOCK WAS AHEAD", "时钟曾超前")
         case .late: localized("LATE", "延迟")
         case .notStarted: localized("NOT STARTED", "未启动")

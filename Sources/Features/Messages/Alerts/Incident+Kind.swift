@@ -50,6 +50,8 @@ extension Incident {
         case restore
         /// Future times of jobs are already decided, because a clock was ahead.
         case decidedAhead = "decided-ahead"
+        /// An administrator has put the cluster on hold; this is listed, but never sent.
+        case hold
     }
 }
 
@@ -74,7 +76,8 @@ extension Incident.Kind {
         case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull, .endsLate,
             .checkFailed, .memberTrouble:
             .member
-        case .storeTrouble, .notifierTrouble, .valueMissing, .restore, .decidedAhead: .cluster
+        case .storeTrouble, .notifierTrouble, .valueMissing, .restore, .decidedAhead, .hold:
+            .cluster
         }
     }
 
@@ -90,6 +93,7 @@ extension Incident.Kind {
             .timers: .failed, .refused: .failed, .leftovers: .failed, .unsentMail: .failed,
             .valueMissing: .failed, .declarationRefused: .noWorker,
             .overdue: .notStarted, .restore: .notStarted, .decidedAhead: .notStarted,
+            .hold: .notStarted,
             .checkFailed: .nodeDown, .memberTrouble: .nodeDown, .notifierTrouble: .channelTrouble,
         ][self]
     }

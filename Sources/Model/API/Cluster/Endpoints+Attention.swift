@@ -79,7 +79,7 @@ package struct AttentionView: PayloadStruct {
     /// long. `messages`: notifications cannot be delivered.
     package enum Kind: String, WireEnum {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
-        case waiting, approval, worker, store, timers
+        case waiting, approval, worker, store, timers, hold
 
         package init(_ incidentKind: Incident.Kind) {
             self =
@@ -99,6 +99,7 @@ package struct AttentionView: PayloadStruct {
                 case .channelTrouble, .notifierTrouble, .unsentMail: .messages
                 case .valueMissing: .sealed
                 case .restore: .restore
+                case .hold: .hold
                 }
         }
     }
