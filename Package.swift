@@ -287,7 +287,8 @@ let package = Package(
             in: .cluster,
             on: [
                 "API", "Certificates", "ClusterAccess", "CommandTable", "Documents", "Fields",
-                "HTTPClient", "LockLease", "MemberAPI", "Membership", "Platform", "Sealing",
+                "HTTPClient", "LockLease", "MemberAPI", "Membership", "Operations", "Platform",
+                "Sealing",
                 "StoreOpening", "Vocabulary",
             ]
         ),

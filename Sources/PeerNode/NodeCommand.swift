@@ -48,7 +48,8 @@ package enum NodeCommand {
     package static func main(_ arguments: [String]) async -> Int32 {
         // This command is internal, so it is not in the table.
         if arguments == [SQLProcess.subcommand] { return await SQLProcess.run() }
-        return await MemberProgram.node.main(arguments, table: table) { invocation in
+        return await MemberProgram.node.main(arguments, table: table, steps: [JoinCommand.step]) {
+            invocation in
             switch invocation.path.first {
             case "join": try await JoinCommand.run(invocation, as: .node)
             case RunnerCommand.name: try await RunnerCommand.run(invocation)

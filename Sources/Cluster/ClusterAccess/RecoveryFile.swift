@@ -13,14 +13,17 @@ package struct RecoveryFile: Sendable {
         case secret, keys, store, authority
         case authorityKey = "authority_key"
         case logsInStore = "logs_in_store"
+        case storeFiles = "store_files"
     }
 
-    package static let byteLimit = 256 << 10
+    package static let byteLimit = 8 << 20
 
     package let identity: Identity
     /// The text of the cluster's key file when this file was created.
     package let keys: String
-    package let storeURL: String
+    package var storeURL: String
+    /// The contents in Base64 of the files that the URL names, by their options.
+    package var storeFiles: [String: String] = [:]
     /// The certificates that members trust and the key that issues theirs, in PEM.
     package var authority: (certificate: String, key: String)?
     package var keepsLogsInStore = false
@@ -49,12 +52,14 @@ package struct RecoveryFile: Sendable {
             authority = (certificate, key)
         }
         keepsLogsInStore = fields[.logsInStore] == true
+        storeFiles = fields[.storeFiles]?.object?.compactMapValues(\.string) ?? [:]
     }
 
     package var bytes: [UInt8] {
         let fields: KeyedMapping<Key> = [
             .format: 1, .secret: .string(identity.secretBase64), .keys: .string(keys),
             .store: .string(storeURL), .logsInStore: .bool(keepsLogsInStore),
+            .storeFiles: storeFiles.isEmpty ? nil : .object(storeFiles.mapValues(Value.string)),
             .authority: authority.map { .string($0.certificate) },
             .authorityKey: authority.map { .string($0.key) },
         ]

@@ -3,14 +3,13 @@
 internal import ClusterAccess
 internal import Membership
 internal import Platform
-internal import Sealing
 internal import Vocabulary
 
 /// Saves the context (URL, token and CA certificate) with which `rota` reaches the local master.
 enum AdminContext {
-    static func save(_ token: AccessToken, authority: String, for plan: HostPlan) async throws {
+    static func save(_ token: String, authority: String, for plan: HostPlan) async throws {
         try await save(
-            ClusterContext(urls: [masterURL(plan)], token: token.text, authority: authority)
+            ClusterContext(urls: [masterURL(plan)], token: token, authority: authority)
         )
     }
 
@@ -30,9 +29,11 @@ enum AdminContext {
         try save(context, in: folders)
         guard let person, person.userID != 0 else { return }
         do {
-            try await person.impersonate {
-                try save(context, in: UserFolders([:], home: person.home))
+            var result: Result<Void, any Error> = .success(())
+            try person.withFileRights {
+                result = Result { try save(context, in: UserFolders([:], home: person.home)) }
             }
+            try result.get()
         } catch {
             print("! cannot save a context for \(person.name): \(error). Use sudo rota")
         }

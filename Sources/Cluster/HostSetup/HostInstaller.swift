@@ -5,6 +5,7 @@
 internal import CommandTable
 internal import Membership
 internal import Platform
+internal import StoreOpening
 internal import Vocabulary
 
 /// Sets up this host with the name, address, ports and folders in a ``HostPlan``.
@@ -40,8 +41,7 @@ struct HostInstaller {
         ]
 
     private static let serviceUser = "rota"
-    /// The link that `packaging/folder/install` makes.
-    private static let installedFolder = "/opt/rota/current"
+    private static let installedFolder = ServiceProcess.installedFolder
 
     var plan = HostPlan()
     /// What is already on the host; `nil` if it is not set up.
@@ -126,10 +126,8 @@ struct HostInstaller {
         }
     }
 
-    /// Runs the installer of an unpacked release, and creates the settings and data folders.
-    ///
-    /// Existing folders are left unchanged.
-    mutating func prepareHost() throws {
+    /// Runs the installer of an unpacked release, which creates the service's user.
+    mutating func runInstaller() throws {
         // Repeating the command of an old release must not undo an upgrade.
         if let installer, installed == nil || !FileStore.exists(Self.installedFolder) {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
@@ -139,6 +137,27 @@ struct HostInstaller {
             }
             user = service
         }
+    }
+
+    /// Keeps the files that `url` names, and runs `step` on that store as the service would.
+    ///
+    /// - Returns: The URL for the members, and the step's result.
+    func run(
+        _ step: ServiceStep,
+        _ request: Value,
+        onStoreAt url: String,
+        offeredFiles: [String: String] = [:]
+    ) async throws -> (url: String, result: Value) {
+        let folder = plan.layout.settingsFolder
+        return try await StoreFiles(keeping: url, in: folder, for: user, offered: offeredFiles)
+            .checked { url in
+                let request = request.with(["store": .string(url)])
+                return (url, try await step.run(request, as: user, of: programs[0]))
+            }
+    }
+
+    /// Creates the settings and data folders; existing ones are left unchanged.
+    func makeFolders() throws {
         try FileStore.makeFolder(plan.layout.settingsFolder)
         let folder = plan.layout.dataFolder
         guard !FileStore.exists(folder) else { return }
@@ -157,7 +176,9 @@ struct HostInstaller {
                 invitation: \(program.name) join --help. If no master is left: rota-master recover \
                 --help
                 """
-        } else if let givenStore, try givenStore != installed.storeURL() {
+        } else if let givenStore,
+            try !StoreSetting(givenStore).isSame(as: StoreSetting(installed.storeURL()))
+        {
             difference = "with another store URL. To change it, edit \(plan.layout.storeFile)"
         } else if case let changes = try changedSettings(), !changes.isEmpty {
             difference = (["without these settings. If you want them, edit the files:"] + changes)

@@ -35,11 +35,15 @@ package enum InitCommand {
     )
 
     /// Creates an admin token in a store, given the master's URL, and the first user if needed.
-    package typealias MakeAdmin = (any LeaseStore, String) async throws -> (
-        token: AccessToken, link: String?
-    )
+    package typealias MakeAdmin =
+        @Sendable (any LeaseStore, String) async throws -> (
+            token: AccessToken, link: String?
+        )
 
-    package static func run(_ invocation: Invocation, makeAdmin: MakeAdmin) async throws -> Int32 {
+    package static func run(
+        _ invocation: Invocation,
+        makeAdmin: @escaping MakeAdmin
+    ) async throws -> Int32 {
         var host = try HostInstaller(invocation, for: .master)
         try host.chooseAddress()
         let layout = host.plan.layout
@@ -48,36 +52,54 @@ package enum InitCommand {
             try host.reportUnchanged()
             return 0
         }
-        let url =
+        let given =
             try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
-        if case .postgres = try StoreURL(url) { host.plan.keepsLogsInStore = true }
-        try host.prepareHost()
+        if case .postgres = try StoreURL(given) { host.plan.keepsLogsInStore = true }
+        if let problem = try StoreSetting(given).ignoredOptions.first {
+            throw MemberError("store: \(problem)")
+        }
+        try host.runInstaller()
+        try host.makeFolders()
         let ring = KeyRing(first: .random())
         let authority = try AuthorityCommand.makeAuthority()
         let trusted = authority.certificate.pem
-        var recovery = RecoveryFile(keys: ring.text, storeURL: url)
+        var recovery = RecoveryFile(keys: ring.text, storeURL: given)
         recovery.authority = (trusted, authority.key.pem)
         recovery.keepsLogsInStore = host.plan.keepsLogsInStore
-        let (token, link) = try await host.user.impersonate {
-            let store = try openStore(url)
-            try await requireUnused(store)
-            try await withStoreRetries {
-                try await RecoveryCommands.register(recovery, in: store, by: "init")
-            }
-            return try await makeAdmin(store, host.plan.masterURL)
-        }
+        let request: Value = [
+            "recovery": .string(recovery.identity.publicKey.base64),
+            "master": .string(host.plan.masterURL),
+        ]
+        let (url, created) = try await host.run(step(makeAdmin), request, onStoreAt: given)
+        (recovery.storeURL, recovery.storeFiles) = (url, try StoreFiles.contents(namedIn: url))
         print("✓ created the store")
         let recoveryPath = try RecoveryCommands.write(recovery, into: layout.settingsFolder)
-        try await AdminContext.save(token, authority: trusted, for: host.plan)
+        try await AdminContext.save(created.text("token"), authority: trusted, for: host.plan)
         try host.install(ring, storeURL: url, authority: trusted, authorityKey: authority.key.pem)
         print(RecoveryCommands.advice(for: recoveryPath))
-        if let link { print("Sign in as admin (one-time link): \(link)") }
+        if let link = created["link"]?.string { print("Sign in as admin (one-time link): \(link)") }
         let isSingleHost = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
         print(
             isSingleHost
                 ? "This cluster is for one host. Next: rota status" : "Next: rota cluster invite"
         )
         return 0
+    }
+
+    /// Creates the store, with the recovery file's public key and the first administrator.
+    package static func step(_ makeAdmin: @escaping MakeAdmin) -> ServiceStep {
+        ServiceStep("init") { request in
+            guard let identity = PublicIdentity(base64: request.text("recovery")) else {
+                throw MemberError("the recovery file's public key is invalid")
+            }
+            let store = try openStore(request.text("store"))
+            try await requireUnused(store)
+            try await withStoreRetries {
+                try await RecoveryCommands.register(identity, in: store, by: "init")
+            }
+            let (token, link) = try await makeAdmin(store, request.text("master"))
+            return .sparse(["token": .string(token.text), "link": link.map(Value.string) ?? .null])
+        }
     }
 
     private static func promptForStore() throws -> String? {

@@ -46,12 +46,18 @@ struct InstalledHost {
         )
     }
 
-    /// Whether `rota node rm` has locked out one of the host's members, which then needs new keys.
-    func isRemoved(fromStoreAt url: String) async throws -> Bool {
-        let store = try openStore(url, mustExist: true)
-        for name in try names().values {
+    /// What ``isRemoved(_:fromStoreAt:)`` needs to know of this host.
+    func removalQuery() throws -> Value {
+        ["keys": .string(ring.text), "names": .array(try names().values.map { .string($0.text) })]
+    }
+
+    /// Whether `rota node rm` has locked out a member of `query`, which then needs new keys.
+    static func isRemoved(_ query: Value, fromStoreAt url: String) async throws -> Bool {
+        guard let keys = query["keys"]?.string else { return false }
+        let (ring, store) = (try KeyRing(text: keys), try openStore(url, mustExist: true))
+        for name in query.texts("names") {
             let record = try await withStoreRetries {
-                try await store.object(MemberDocument.key(of: name))
+                try await store.object(MemberDocument.key(of: NodeName(name)))
             }
             if MemberRemoval(record)?.bars(ring) == true { return true }
         }

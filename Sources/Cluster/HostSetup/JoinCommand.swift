@@ -113,9 +113,9 @@ package enum JoinCommand {
         let isRemoved = await ifSuccessful {
             _ = try invitation.authority(in: try FileStore.read(installed.layout.authorityFile))
             try host.requireSame(as: installed, for: program)
-            return try await host.user.impersonate {
-                try await installed.isRemoved(fromStoreAt: try installed.storeURL())
-            }
+            let request = try installed.removalQuery().with(["store": .string(installed.storeURL())]
+            )
+            return try await step.run(request, as: host.user, of: program)["removed"] == true
         }
         return isRemoved == false
     }
@@ -129,17 +129,21 @@ package enum JoinCommand {
     ) async throws {
         let secrets = response.secrets
         let offered = try KeyRing(text: secrets.keys)
-        let url = host.givenStore ?? secrets.storeURL
         let installed = host.installed
         try installed?.requireCluster(of: offered)
-        let ring = try await host.user.impersonate {
-            try await requireStore(response.storeID, at: url, waitingUntil: deadline)
-            // A member gets new keys from the store, so its key file can stay as it is.
-            guard let installed, try await !installed.isRemoved(fromStoreAt: url) else {
-                return offered
-            }
-            return installed.ring
-        }
+        try host.runInstaller()
+        let wait = max(.zero, SystemClock.monotonic.duration(to: deadline))
+        let request = try (installed?.removalQuery() ?? [:])
+            .with(["id": .string(response.storeID), "wait_ms": .integer(wait.milliseconds)])
+        let given = host.givenStore ?? secrets.storeURL
+        let (url, found) = try await host.run(
+            step,
+            request,
+            onStoreAt: given,
+            offeredFiles: secrets.storeFiles
+        )
+        // A member gets new keys from the store, so its key file can stay as it is.
+        let ring = found["removed"] == true ? offered : installed?.ring ?? offered
         print("✓ the master at \(master) and the store are reachable")
         if let scope = response.scope {
             host.plan.tags.merge(scope.tags) { $1 }
@@ -148,13 +152,23 @@ package enum JoinCommand {
         host.plan.keepsLogsInStore = response.keepsLogsInStore
         try host.chooseAddress(seen: response.seenAt)
         try host.reportKeptSettings()
-        try host.prepareHost()
+        try host.makeFolders()
         try host.install(
             ring,
             storeURL: url,
             authority: secrets.authority,
             authorityKey: secrets.authorityKey
         )
+    }
+
+    /// Checks the store if the request has its id, and whether the host's members were removed.
+    package static let step = ServiceStep("join") { request in
+        let url = request.text("store")
+        if let id = request["id"]?.string {
+            let deadline = SystemClock.monotonic + .milliseconds(request.count("wait_ms") ?? 0)
+            try await requireStore(id, at: url, waitingUntil: deadline)
+        }
+        return ["removed": .bool(try await InstalledHost.isRemoved(request, fromStoreAt: url))]
     }
 
     /// Checks that `url` is the cluster's store; a host with a different one would duplicate runs.

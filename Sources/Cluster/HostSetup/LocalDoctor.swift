@@ -31,15 +31,20 @@ package enum LocalDoctor {
         ownChecks: (Invocation) async throws -> [CheckResult] = { _ in [] },
         read: (Invocation) throws -> MemberSettings
     ) async -> Int32 {
-        let items: [Encoded<FindingView>]
+        // This is `nil` if a child process has printed them.
+        let items: [Encoded<FindingView>]?
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
                 guard let user = user(of: given) else { return notSetUp(program) }
-                return try await user.impersonate {
-                    let settings = try read(given)
-                    return try await examine(settings, program)
-                        + ownChecks(given).views(of: settings.name.text)
+                guard user.userID == HostUser.ownID else {
+                    let config = program.settingsPath(for: invocation).map { ["--config", $0] }
+                    _ = try await ServiceProcess(program: program, user: user)
+                        .run(["doctor"] + (config ?? []))
+                    return nil
                 }
+                let settings = try read(given)
+                return try await examine(settings, program)
+                    + ownChecks(given).views(of: settings.name.text)
             }
         } catch {
             let fix =
@@ -50,6 +55,7 @@ package enum LocalDoctor {
             }
             items = failures.views(of: program.name)
         }
+        guard let items else { return 0 }
         Terminal.write(JSON.bytes(HostFindingsView(items).value) + [0x0A], to: .output)
         return 0
     }
@@ -88,6 +94,13 @@ package enum LocalDoctor {
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = MemberAddress.local(of: settings, boundPort: Int(port))
         var results = [CheckResult.ok(.settings, "the settings are valid")]
+        results += try StoreSetting(settings.storeURL).ignoredOptions.map {
+            .warn(
+                .settings,
+                $0,
+                fix: "edit the store's URL, then systemctl restart \(program.name)"
+            )
+        }
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await CheckResult.store {

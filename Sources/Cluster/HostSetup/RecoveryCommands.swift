@@ -5,10 +5,11 @@
 
 internal import ClusterAccess
 package import CommandTable
-package import LockLease
+internal import LockLease
 internal import Membership
+internal import Operations
 internal import Platform
-package import Sealing
+internal import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
@@ -65,7 +66,7 @@ package enum RecoveryCommands {
         arguments: [
             Argument("FILE", "The recovery file; - reads it from standard input", from: .files)
         ],
-        options: HostInstaller.options,
+        options: HostInstaller.options + [holdOption],
         examples: [
             Example("rota-master recover recovery-5f0c9a7e.key", "Run this as root on the new host")
         ]
@@ -82,6 +83,7 @@ package enum RecoveryCommands {
             ?? member
         let url = try MemberOptions.storeURL(invocation)
         var file = RecoveryFile(keys: ring.text, storeURL: url)
+        file.storeFiles = try StoreFiles.contents(namedIn: url)
         if let certificate = invocation.text("tls-authority"),
             let key = invocation.text("tls-authority-key")
         {
@@ -101,7 +103,7 @@ package enum RecoveryCommands {
         }
         // The file comes first, so that nothing is ever encrypted for a key that nobody has.
         let path = try write(file, into: invocation.argument("FOLDER") ?? ".")
-        try await register(file, in: store, by: "recovery create")
+        try await register(file.identity.publicKey, in: store, by: "recovery create")
         print("✓ created the recovery file, for all backups from now on")
         print(advice(for: path))
         return 0
@@ -117,19 +119,19 @@ package enum RecoveryCommands {
         return path
     }
 
-    /// Stores the file's public key, so that masters encrypt the cluster's keys for it.
+    /// Stores a file's public key, so that masters encrypt the cluster's keys for it.
     static func register(
-        _ file: RecoveryFile,
+        _ identity: PublicIdentity,
         in store: any LeaseStore,
         by command: String
     ) async throws {
         let audit = AuditEntry(
             "recovery.create",
-            file.name,
+            RecoveryFile.name(for: identity),
             by: .command(command),
             at: SystemClock.wall
         )
-        try await RecoveryRecord(file.identity.publicKey).write(to: store, audit: audit)
+        try await RecoveryRecord(identity).write(to: store, audit: audit)
     }
 
     static func advice(for path: String) -> String {
@@ -144,7 +146,7 @@ package enum RecoveryCommands {
     /// Runs `recover`; `makeAdmin` is the same as for ``InitCommand``.
     package static func recover(
         _ invocation: Invocation,
-        makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
+        makeAdmin: @escaping InitCommand.MakeAdmin
     ) async throws -> Int32 {
         let path = invocation.argument("FILE") ?? ""
         guard
@@ -167,6 +169,11 @@ package enum RecoveryCommands {
         try host.installed?.requireCluster(of: KeyRing(text: file.keys))
         if let installed = host.installed, installed.runs(.master) {
             try host.requireSame(as: installed, for: .master)
+            guard !invocation.flag(holdOption.name) else {
+                throw MemberError(
+                    "this host is already set up. To hold its cluster: rota cluster hold"
+                )
+            }
             try host.reportUnchanged()
             return 0
         }
@@ -180,27 +187,58 @@ package enum RecoveryCommands {
                     + "host, and then replace the authority: rota-master authority generate --help"
             )
         }
-        let url = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
+        let given = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
+        let holds = invocation.flag(holdOption.name)
         host.plan.keepsLogsInStore = file.keepsLogsInStore
-        let (ring, token) = try await host.user.impersonate {
-            let store = try await openCluster(of: file, at: url)
-            return try await (
-                currentRing(for: file, in: store), makeAdmin(store, host.plan.masterURL).token
-            )
-        }
+        try host.runInstaller()
+        var request: Value = ["master": .string(host.plan.masterURL), "hold": .bool(holds)]
+        let bare = modified(file) { $0.storeFiles = [:] }
+        request = request.with(["file": .string(String(decoding: bare.bytes, as: UTF8.self))])
+        let (url, found) = try await host.run(
+            step(makeAdmin),
+            request,
+            onStoreAt: given,
+            offeredFiles: file.storeFiles
+        )
         print("✓ recovered the cluster's keys from the store")
-        try host.prepareHost()
-        try await AdminContext.save(token, authority: authority.certificate, for: host.plan)
+        try host.makeFolders()
+        try await AdminContext.save(
+            found.text("token"),
+            authority: authority.certificate,
+            for: host.plan
+        )
         try host.install(
-            ring,
+            try KeyRing(text: found.text("keys")),
             storeURL: url,
             authority: authority.certificate,
             authorityKey: authority.key
         )
         let settings = host.plan.layout.settingsFile(of: .master)
         print("! Add any settings of the lost master, such as public-url or proxy, to \(settings)")
+        if holds { print("! \(holdNote)") }
         print("Next: rota doctor, which names the lost members and any join tokens to replace")
         return 0
+    }
+
+    /// Reads the cluster's keys from the store, holds the cluster if asked, and adds a token.
+    package static func step(_ makeAdmin: @escaping InitCommand.MakeAdmin) -> ServiceStep {
+        ServiceStep("recover") { request in
+            guard let file = RecoveryFile(Array(request.text("file").utf8)) else {
+                throw MemberError("the recovery file is damaged")
+            }
+            let store = try await openCluster(of: file, at: request.text("store"))
+            let ring = try await currentRing(for: file, in: store)
+            if request["hold"] == true {
+                try await HoldService.hold(
+                    in: store,
+                    because: "recovered from a recovery file",
+                    by: .command("recover"),
+                    at: SystemClock.wall
+                )
+            }
+            let token = try await makeAdmin(store, request.text("master")).token
+            return ["keys": .string(ring.text), "token": .string(token.text)]
+        }
     }
 
     /// Opens the store at `url`, provided that `file` is its cluster's current recovery file.

@@ -19,6 +19,7 @@ func withStoreRetries<Response>(
             return try await request()
         } catch StoreError.unavailable(let why), StoreError.unknown(let why) {
             if attempt == 1 { print("… waiting for the store: \(why)") }
+            Terminal.flush()
             try await Task.sleep(for: pause)
         }
     }

@@ -59,7 +59,12 @@ package enum MasterCommand {
 
     /// Runs the program and returns its exit code.
     package static func main(_ arguments: [String]) async -> Int32 {
-        await MemberProgram.master.main(arguments, table: table) { invocation in
+        let steps = [
+            InitCommand.step(makeAdmin), JoinCommand.step, RecoveryCommands.step(makeAdmin),
+            MoveCommand.step,
+        ]
+        return await MemberProgram.master.main(arguments, table: table, steps: steps) {
+            invocation in
             switch invocation.path {
             case ["init"]: return try await InitCommand.run(invocation, makeAdmin: makeAdmin)
             case ["join"]: return try await JoinCommand.run(invocation, as: .master)

@@ -2,6 +2,7 @@
 
 internal import CommandTable
 internal import Documents
+internal import HostSetup
 internal import LockLease
 internal import Membership
 internal import Operations
@@ -55,22 +56,46 @@ enum MoveCommand {
         }
     )
 
+    /// Copies the store, and returns how many records of each kind have moved.
+    static let step = ServiceStep("move") { request in
+        let target = try openMoveTarget(request.text("to"))
+        return try await move(
+            request.text("from"),
+            to: target,
+            startsOver: request["start_over"] == true
+        )
+    }
+
     static func run(_ invocation: Invocation, from old: String) async throws -> Int32 {
-        let new = try targetURL(invocation)
-        let target = try openMoveTarget(new)
+        var new = try targetURL(invocation)
+        let setting = try StoreSetting(new)
         let file = invocation.text("store-file")
-        let startsOver = invocation.flag("start-over")
         var counts = Value.null
         if case .sqlite(let path) = try StoreURL(old) {
             // Run as the members' user, so that a store they could not open fails here.
             let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil
-            counts = try await (owner ?? .own).impersonate {
-                try await move(path, to: target, startsOver: startsOver)
+            let user = owner ?? .own
+            func move(to url: String) async throws -> Value {
+                let request: Value = [
+                    "from": .string(path), "to": .string(url),
+                    "start_over": .bool(invocation.flag("start-over")),
+                ]
+                return try await step.run(request, as: user, of: .master)
+            }
+            if let file,
+                let folder = FileStore.realPath(file).flatMap({ path in
+                    path.lastIndex(of: "/").map { path[..<$0] }
+                })
+            {
+                let files = try StoreFiles(keeping: new, in: String(folder), for: user)
+                (new, counts) = (files.url, try await files.checked(by: move))
+            } else {
+                counts = try await move(to: new)
             }
             if let file { try save(new, in: file) }
-        } else if old == new {
+        } else if try setting.isSame(as: StoreSetting(old)) {
             // This refuses a copy that is not finished.
-            _ = try await openStore(new).identify()
+            _ = try await openStore(old).identify()
         } else {
             throw MemberError(
                 """
@@ -102,7 +127,6 @@ enum MoveCommand {
         }
     }
 
-    /// Returns how many records of each kind have moved.
     private static func move(
         _ path: String,
         to target: any MoveTarget,

@@ -114,6 +114,17 @@ extension String {
             ?? ""
     }
 
+    /// This message without the password in `argument`, if it quotes that.
+    ///
+    /// The quotation may be escaped or shortened, so all up to the last `@` is removed.
+    package func hidingCredentials(in argument: String) -> String {
+        guard let start = argument.firstMatch(of: /(:\/\/[^:\/]*:)(?s:.*)@/)?.1,
+            let found = firstRange(of: start)
+        else { return self }
+        let end = self[found.upperBound...].lastIndex(of: "@")
+        return self[..<found.upperBound] + "…" + (end.map { self[$0...] } ?? "")
+    }
+
     fileprivate var byte: UInt8 { utf8.first ?? 0 }
 }
 

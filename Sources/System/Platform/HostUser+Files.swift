@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 extension HostUser {
     /// Runs `work` on this thread with this user's file permissions, so the user owns what it
@@ -25,5 +26,14 @@ extension HostUser {
             throw SystemError(code: EPERM, while: "access files as the user \(name)")
         }
         try work()
+    }
+
+    /// Whether this user, without its further groups, can open the file at `path`.
+    package func canRead(_ path: String) -> Bool {
+        ifSuccessful {
+            try withFileRights { () throws(SystemError) in
+                _ = try FileStore.beginning(of: path, limit: 1)
+            }
+        } != nil
     }
 }

@@ -31,6 +31,9 @@ package enum Terminal {
         if !Descriptor.write(bytes, to: stream.rawValue), errno == EPIPE { exit(128 + SIGPIPE) }
     }
 
+    /// Writes out what `print` has buffered, so that other output does not overtake it.
+    package static func flush() { fflush(nil) }
+
     /// At most `limit` bytes of standard input, as soon as there are any; empty at its end.
     package static func read(limit: Int) throws(SystemError) -> [UInt8] {
         var buffer = [UInt8](repeating: 0, count: limit)

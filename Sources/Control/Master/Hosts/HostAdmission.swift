@@ -6,6 +6,7 @@ internal import ClusterAccess
 internal import Fields
 internal import Gossip
 internal import HTTPService
+internal import HostSetup
 internal import LockLease
 internal import MemberAPI
 internal import Membership
@@ -35,6 +36,10 @@ struct HostAdmission {
         var admission = AdmissionView()
         admission.secrets.keys = master.keys.keys.ring.text
         admission.secrets.storeURL = master.settings.store.current()
+        admission.secrets.storeFiles = try await Problem.translating {
+            [url = admission.secrets.storeURL] in
+            try StoreFiles.contents(namedIn: url)
+        }
         admission.secrets.authority = try master.trustedCertificate()
         admission.secrets.authorityKey =
             ticket.role == .master ? try master.authority().key.pem : nil

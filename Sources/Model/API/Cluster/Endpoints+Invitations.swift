@@ -109,12 +109,19 @@ package struct AdmissionView: PayloadStruct {
     package struct Secrets: PayloadStruct {
         package var keys = ""
         package var storeURL = ""
+        package var storeFiles: [String: String] = [:]
         package var authority = ""
         package var authorityKey: String?
 
         package static let table = FieldTable<Self>([
             .always("keys", \.keys, "The text of the cluster's key file.", as: "KEYS"),
             .always("store", \.storeURL, "The store's address.", as: "postgresql://rota@db/rota"),
+            .defaulted(
+                "store_files",
+                \.storeFiles,
+                "The files that the store's address names, by their options, in Base64.",
+                as: ["sslrootcert": "UEVN"]
+            ),
             .always("authority", \.authority, "The certificates to trust, in PEM.", as: "PEM"),
             .always(
                 "authority_key",

@@ -1,0 +1,51 @@
+// The part of a command that uses the store, and that therefore runs as the service does.
+
+internal import Documents
+internal import Membership
+package import Platform
+package import Vocabulary
+
+/// Work whose request and result are JSON, so that a child process can do it.
+package struct ServiceStep: Sendable {
+    /// The first argument of the child process; it is internal, and so in no table of commands.
+    static let subcommand = "service-step"
+
+    let name: String
+    private let perform: @Sendable (Value) async throws -> Value
+
+    package init(_ name: String, perform: @escaping @Sendable (Value) async throws -> Value) {
+        self.name = name
+        self.perform = perform
+    }
+
+    /// Performs the step as `user`: in this process if that is its own, and otherwise in a child.
+    ///
+    /// - Throws: The step's error, as a ``MemberError`` if it comes from the child.
+    package func run(
+        _ request: Value,
+        as user: HostUser,
+        of program: MemberProgram
+    ) async throws -> Value {
+        guard user.userID != HostUser.ownID else { return try await perform(request) }
+        let output = try await ServiceProcess(program: program, user: user)
+            .run([Self.subcommand, name], input: JSON.bytes(request))
+        let reply = try JSON.parse(output)
+        if let error = reply["error"]?.string { throw MemberError(error) }
+        return reply["result"] ?? .null
+    }
+
+    /// The child's side: reads the request from standard input, and writes the reply.
+    func serve() async -> Int32 {
+        let reply: Value
+        do {
+            var request: [UInt8] = []
+            while case let more = try Terminal.read(limit: 65_536), !more.isEmpty {
+                request += more
+            }
+            reply = ["result": try await perform(try JSON.parse(request))]
+        } catch { reply = ["error": .string("\(error)")] }
+        Terminal.flush()
+        Terminal.write([0] + JSON.bytes(reply), to: .output)
+        return 0
+    }
+}
