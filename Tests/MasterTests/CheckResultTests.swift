@@ -88,6 +88,17 @@ import Vocabulary
         #expect(troubles(FleetChecks.of([], liveNodes: [])) == ["FAIL members"])
     }
 
+    @Test func `compares builds only within one release and architecture`() {
+        let members = [node("a"), node("b"), node("packaged"), node("old", release: "0.1.0")]
+        func findings(ofB build: String) -> [String] {
+            let builds = ["a": "x86_64.aa", "b": build, "old": "x86_64.cc"]
+            let named = Dictionary(uniqueKeysWithValues: builds.map { (NodeName($0), $1) })
+            return FleetChecks.of(builds: named, among: members).map(\.detail)
+        }
+        #expect(findings(ofB: "x86_64.bb") == ["build x86_64.aa on a; x86_64.bb on b"])
+        #expect(findings(ofB: "x86_64.aa").isEmpty && findings(ofB: "aarch64.bb").isEmpty)
+    }
+
     @Test func `judges a member's clock and list`() {
         func judge(_ milliseconds: Int, lag: Int64?) -> [String] {
             troubles(

@@ -120,6 +120,8 @@ export default {
   'check-cannot-start': '在能够再次启动任务之前，它不接受任何运行：{error}',
   'check-runner-silent': '其 runner 没有响应',
   'check-runner-outdated': '在所有运行结束前，其 runner 仍使用旧的程序或设置',
+  'check-build-replaced': '已安装了另一个构建，但它仍在运行构建 {build}',
+  'check-same-tar-file': '在这些主机上逐一安装最新的 tar 文件，并重启其成员',
   'check-drain': 'rota node drain {node}，之后再取消排空',
   'check-use-units': '用 rota-node 软件包自带的 systemd 单元运行',
   'check-no-cgroups': '运行没有控制组，限制只对单个进程生效',

@@ -117,7 +117,7 @@ package enum LocalDoctor {
                 within: MemberDoctor.timeout
             )
         }),
-            let own = MemberDoctor.checkResults(in: response)
+            let own = MemberDoctor.findings(in: response)?.items
         {
             if store.status != .ok { results.append(store) }
             return (results + [.ok(.members, "it is running")]).views(of: name) + own

@@ -12,13 +12,20 @@ package enum OwnProgram {
     /// The `packaging/dist` folder that the program runs from, or `nil` for any other installation.
     package static var folder: String? { location?.folder }
 
+    /// The build as `ARCHITECTURE.DIGEST`; `nil` unless the tar file's installer has placed it.
+    ///
+    /// The installer puts it into the folder's name, after the version and a `+`.
+    package static var build: String? {
+        folder?.split(separator: "/").last?.split(separator: "+").dropFirst().last.map(String.init)
+    }
+
     /// The loader arguments that must precede the program's own when ``path`` is executed.
     package static var leadingArguments: [String] {
         location.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] }
             ?? []
     }
 
-    /// Whether another release has been installed in its place.
+    /// Whether another release or build has been installed in its place.
     package static var isReplaced: Bool {
         guard FileStore.realPath(path) != nil else { return true }
         guard let folder, let current = FileStore.realPath(folder + "/../current") else {

@@ -219,6 +219,14 @@ package final class CheckReasons: Catalogue {
         "check-runner-outdated",
         "the node's runner process keeps the old binary or settings until it is idle"
     )
+    package let buildReplaced = Sentence<String>(
+        "check-build-replaced",
+        "it still runs the build {build}, although another has been installed"
+    )
+    package let sameTarFile = PlainSentence(
+        "check-same-tar-file",
+        "install the newest tar file on each of these hosts, and restart its members"
+    )
     package let drain = Sentence<NodeName>(
         "check-drain",
         "rota node drain {node}, and undrain it afterwards"

@@ -45,7 +45,9 @@ package struct MemberDoctor: Sendable {
     /// failing activities.
     package func routes(_ more: @escaping @Sendable () async -> [CheckResult] = { [] }) -> [Route] {
         @Sendable func reply(_ results: [CheckResult]) -> Value {
-            HostFindingsView(results.views(of: settings.name.text)).value
+            var view = HostFindingsView(results.views(of: settings.name.text))
+            view.build = OwnProgram.build
+            return view.value
         }
         return [
             Route("GET", Self.path, .cluster) { _ in
@@ -117,13 +119,13 @@ package struct MemberDoctor: Sendable {
     }
 
     /// Parses the findings in a response from ``routes(_:)``; `nil` if it is invalid.
-    package static func checkResults(in response: HTTPClientResponse) -> [Encoded<FindingView>]? {
+    package static func findings(in response: HTTPClientResponse) -> HostFindingsView? {
         guard response.status == 200, let document = JSON.parseIfValid(response.body) else {
             return nil
         }
         // A valid response always contains at least one finding.
-        let checkResults = HostFindingsView(lenient: document).items
-        return checkResults.isEmpty ? nil : checkResults
+        let findings = HostFindingsView(lenient: document)
+        return findings.items.isEmpty ? nil : findings
     }
 
     private func checkResults(
@@ -136,7 +138,7 @@ package struct MemberDoctor: Sendable {
         let own =
             CheckResult.ofHost(folder: settings.dataFolder)
             + CheckResult.certificates(client.certificates, at: SystemClock.wall)
-            + monitor.checkResults
+            + monitor.checkResults + CheckResult.ofBuild
         let unreadable = CheckResult.unreadableEntries(
             store.unreadableEntries?.keys.count ?? 0,
             releases: Set(gossip.members.filter(\.isPresent).map(\.release))
@@ -170,7 +172,7 @@ package struct MemberDoctor: Sendable {
         }
         let relayed = peers.flatMap { peer -> [CheckResult] in
             guard relays, case .success(let response)? = replies[peer.name] else { return [] }
-            return (Self.checkResults(in: response) ?? []).compactMap { finding in
+            return (Self.findings(in: response)?.items ?? []).compactMap { finding in
                 finding.reason.map {
                     CheckResult.fail(.background, $0, fix: finding.fix).about(peer.name)
                 }
@@ -182,6 +184,13 @@ package struct MemberDoctor: Sendable {
 }
 
 extension CheckResult {
+    /// Warns if the tar file's installer has run since this member started; it restarts nothing.
+    fileprivate static var ofBuild: [Self] {
+        guard let build = OwnProgram.build, OwnProgram.isReplaced else { return [] }
+        let fix = "systemctl try-restart rota-master rota-node"
+        return [.warn(.versions, Reasons.checks.buildReplaced(build), fix: fix)]
+    }
+
     /// Reports unreadable ledger entries.
     ///
     /// This is only a warning while `releases` differ, since a newer member may have written them.

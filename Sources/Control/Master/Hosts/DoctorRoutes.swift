@@ -78,13 +78,15 @@ struct DoctorRoutes: RouteGroup {
             } ?? []
         }.views(of: nil)
         let replies = await pendingReplies
+        var builds: [NodeName: String] = [:]
         for member in members {
             var seen = snapshot.checks(of: member)
             switch replies[member.name] {
             case .failure(let error): seen.append(.unreachable(member.name, error))
             case .success(let response):
-                if let own = MemberDoctor.checkResults(in: response) {
-                    items += own
+                if let own = MemberDoctor.findings(in: response) {
+                    items += own.items
+                    builds[member.name] = own.build
                 } else {
                     let reason = Reasons.checks.noSelfCheck(response.status)
                     seen.append(.warn(.versions, reason, fix: FleetChecks.upgradeHint))
@@ -93,7 +95,7 @@ struct DoctorRoutes: RouteGroup {
             }
             items += seen.views(of: member.name.text)
         }
-        return items
+        return items + FleetChecks.of(builds: builds, among: members).views(of: nil)
     }
 
     /// The findings about what new hosts need: the recovery file, and usable join tokens.

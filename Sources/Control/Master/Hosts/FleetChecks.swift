@@ -46,6 +46,17 @@ enum FleetChecks {
         }
     }
 
+    /// Compares the `builds` of members that could have been installed from the same tar file.
+    static func of(builds: [NodeName: String], among members: [Member]) -> [CheckResult] {
+        let comparable = Dictionary(grouping: members.filter { builds[$0.name] != nil }) {
+            $0.release + " " + (builds[$0.name] ?? "").prefix { $0 != "." }
+        }
+        let fix = Reasons.checks.sameTarFile()
+        return comparable.sorted { $0.key < $1.key }.compactMap { _, members in
+            agreement(.versions, on: "build", { builds[$0.name] ?? "" }, among: members, fix: fix)
+        }.filter { $0.status != .ok }
+    }
+
     /// Checks that all `members` report the same `value`; `nil` if there are no members.
     private static func agreement(
         _ check: CheckResult.Check,

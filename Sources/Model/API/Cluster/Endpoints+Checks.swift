@@ -71,12 +71,19 @@ package struct FindingView: PayloadStruct {
 /// A member's findings on its own host, as reported to masters and `rota doctor --local`.
 package struct HostFindingsView: PayloadStruct {
     package var items: [Encoded<FindingView>] = []
+    package var build: String?
 
     package init() {}
 
     package init(_ items: [Encoded<FindingView>]) { self.items = items }
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The result of each check.")
+        .always("items", \.items, "The result of each check."),
+        .optional(
+            "build",
+            \.build,
+            "The architecture and digest of the tar file that the member was installed from.",
+            as: "x86_64.5f0c9a7e41b2"
+        ),
     ])
 }
