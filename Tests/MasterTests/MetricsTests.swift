@@ -1,4 +1,5 @@
 import HTTPClient
+import JobIndex
 import LockLease
 import MemberAPI
 import Membership
@@ -75,6 +76,139 @@ struct `A scrape` {
         try await yard.end()
     }
 
+    /// The samples of the jobs' metrics, without `rota_job_`, the tenant's label and quotes.
+    private func jobs(
+        _ yard: ClusterYard,
+        _ query: String = "",
+        token: String? = nil
+    ) async throws -> [String: String] {
+        var page: [String: String] = [:]
+        // A busy machine may leave them out of a scrape.
+        try await requireEventually {
+            page = samples(try await yard.send("GET", "/metrics" + query, token: token).text)
+            return page["rota_jobs_omitted"] == "0"
+        }
+        return page.reduce(into: [:]) { found, sample in
+            guard sample.key.hasPrefix("rota_job_") else { return }
+            let name = sample.key.dropFirst(9).replacing(/tenant="default",|job=|"/, with: "")
+            found[String(name)] = sample.value
+        }
+    }
+
+    @Test func `follows a job from no run over a success to a failure`() async throws {
+        let yard = try await ClusterYard()
+        let runs = try await TestRuns(yard)
+        let job = try await yard.make("load")
+        try await yard.make("manual", ["shell": "true"])
+        let (success, next) = (
+            "last_success_timestamp_seconds{load}", "next_timestamp_seconds{load}"
+        )
+        let new = try await jobs(yard)
+        #expect(Set(new.keys) == [success, next] && new[success] == "0")
+        let due = try #require(new[next].flatMap { Int64($0) })
+        #expect(due % 86_400 == 3 * 3_600 && due > SystemClock.wall.unixSeconds - 60)
+
+        let first = try await runs.start(job)
+        try await runs.finish(first, as: .succeeded)
+        let record = try #require(try await yard.store.run(first[0].run))
+        let end = try #require(record.finishedAt)
+        let good = try await jobs(yard)
+        #expect(good[success] == "\(end.unixSeconds)")
+        #expect(good["last_outcome{load,outcome=succeeded}"] == "1")
+        let seconds = record.claimedAt.duration(to: end) / .seconds(1)
+        #expect(good["last_duration_seconds{load}"].flatMap { Double($0) } == seconds)
+
+        try await runs.finish(try await runs.start(job), as: .failed)
+        let bad = try await jobs(yard)
+        #expect(bad[success] == good[success])
+        #expect(bad.keys.filter { $0.contains("outcome") } == ["last_outcome{load,outcome=failed}"])
+        let (uid, now) = (record.key.job, SystemClock.wall)
+        let restarted = try await LastRuns(store: yard.store).successes(of: [uid], at: now)
+        #expect(restarted == [uid: end])
+
+        #expect(try await yard.send("POST", "/v1/jobs/load:pause").status == 200)
+        #expect(try await jobs(yard)[next] == nil)
+        try await yard.end()
+    }
+
+    @Test func `counts a success only when all shards have succeeded`() async throws {
+        let yard = try await ClusterYard()
+        let runs = try await TestRuns(yard)
+        try await yard.make("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
+        let success = "last_success_timestamp_seconds{load}"
+        for second in [RunState.failed, .succeeded] {
+            #expect(try await yard.send("POST", "/v1/jobs/load/runs").status < 300)
+            var shards: [Grant] = []
+            try await requireEventually {
+                shards += try await runs.take()
+                return shards.count == 2
+            }
+            try await runs.finish([shards[0]], as: .succeeded)
+            #expect(try await jobs(yard)[success] == "0")
+            try await runs.finish([shards[1]], as: second)
+            let ended = try await jobs(yard)
+            #expect(ended["last_outcome{load,outcome=\(second)}"] == "1")
+            #expect((ended[success] != "0") == (second == .succeeded))
+        }
+        try await yard.end()
+    }
+
+    @Test func `follows an outcome that a person has marked`() async throws {
+        let yard = try await ClusterYard()
+        let runs = try await TestRuns(yard)
+        let grants = try await runs.start(try await yard.make("load"))
+        try await runs.finish(grants, as: .failed)
+        let success = "last_success_timestamp_seconds{load}"
+        #expect(try await jobs(yard)[success] == "0")
+        let path = "/v1/runs/\(grants[0].run):mark"
+        #expect(try await yard.send("POST", path, ["state": "skipped"]).status == 201)
+        let marked = try await jobs(yard)
+        #expect(marked["last_outcome{load,outcome=skipped}"] == "1" && marked[success] != "0")
+        try await yard.end()
+    }
+
+    @Test func `has a next time that moves on`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("tick", ["shell": "true", "schedule": "@every 1s"])
+        let next = "next_timestamp_seconds{tick}"
+        let first = try #require(try await jobs(yard)[next])
+        try await requireEventually { try await jobs(yard)[next] ?? "" > first }
+        try await yard.end()
+    }
+
+    @Test func `has only the jobs that the token may see and the filter selects`() async throws {
+        let yard = try await ClusterYard()
+        for (tenant, name) in [("shop", "load"), ("shop", "mail"), ("bank", "load")] {
+            try await yard.make(name, tenant: tenant)
+        }
+        func names(_ query: String, _ token: String? = nil) async throws -> [String] {
+            try await jobs(yard, query, token: token).keys.filter { $0.hasPrefix("next") }
+                .map { String($0.drop { $0 != "=" }.dropFirst().dropLast()) }.sorted()
+        }
+        let shop = try await yard.token(tenant: "shop", role: .reader)
+        #expect(try await names("") == ["bank,load", "shop,load", "shop,mail"])
+        #expect(try await names("?filter=name:lo") == ["bank,load", "shop,load"])
+        #expect(try await names("?tenant=bank") == ["bank,load"])
+        #expect(try await names("", shop) == ["shop,load", "shop,mail"])
+        #expect(try await names("?filter=name:lo", shop) == ["shop,load"])
+        #expect(try await yard.send("GET", "/metrics?filter=colour:red").status == 400)
+        try await yard.end()
+    }
+
+    @Test func `with too many jobs gives each tenant its turn, and counts the rest`() async throws {
+        let yard = try await ClusterYard()
+        for number in 10..<30 { try await yard.make("j\(number)", tenant: "big") }
+        try await yard.make("only", tenant: "small")
+        let all = try await yard.master.context.jobs(in: nil)
+        for seed in 0..<UInt64(20) {
+            var (sample, chance) = (JobSample(limit: 4), SeededGenerator(seed: seed))
+            for job in all.shuffled(using: &chance) { sample.add(job) }
+            #expect(sample.jobs.map(\.key.name) == ["j10", "j11", "j12", "only"], "seed \(seed)")
+            #expect(sample.omitted == 17)
+        }
+        try await yard.end()
+    }
+
     @Test func `of a master says that the store is silent, and counts nothing`() async throws {
         let (yard, proxy) = try await farYard()
         let token = try await yard.token(tenant: "*", role: .reader)
@@ -82,6 +216,7 @@ struct `A scrape` {
         proxy.isMute = true
         let silent = try await scrape(yard, token: token)
         #expect(silent["rota_store_up"] == "0" && troubles(silent).isEmpty)
+        #expect(silent["rota_jobs_omitted"] == nil)
         proxy.isMute = false
         proxy.cut()
         try await requireEventually {

@@ -65,7 +65,9 @@ extension Metric {
     var reporter: Reporter {
         switch self {
         case .buildInfo, .revision, .members, .storeUp, .failures: .every
-        case .troubles, .timers, .timerDelay, .deliveries, .requests: .master
+        case .troubles, .timers, .timerDelay, .deliveries, .requests, .lastSuccess, .lastOutcome,
+            .lastDuration, .nextTime, .omittedJobs:
+            .master
         case .slots, .usedSlots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate,
             .sessionLost,
             .notifierWakes, .jobs,

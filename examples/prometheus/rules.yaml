@@ -1,4 +1,4 @@
-# Alerts about the cluster itself, from /metrics of every node and master of one cluster. See docs/operate/monitoring.md.
+# Alerts about the cluster and its jobs, from /metrics of every node and master of one cluster. See docs/operate/monitoring.md.
 groups:
   - name: rota
     rules:
@@ -67,3 +67,18 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "Nearly all slots are taken. Add nodes or slots."}
+      # The job was due in the last 26 hours, at least two hours ago, and is still scheduled. One that never succeeded has the time 0.
+      # Prometheus renames Rota's label `job` to `exported_job`, unless `honor_labels` is set.
+      - alert: RotaJobNoSuccess
+        expr: |
+          time() - max by (tenant, job, exported_job) (max_over_time(rota_job_last_success_timestamp_seconds[26h])) > 26 * 3600
+          and on (tenant, job, exported_job) rota_job_next_timestamp_seconds offset 26h < time() - 2 * 3600
+          and on (tenant, job, exported_job) rota_job_next_timestamp_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "{{ or $labels.exported_job $labels.job }} of {{ $labels.tenant }} has had no success for 26 hours. See rota why."}
+      - alert: RotaJobsUnwatched
+        expr: rota_jobs_omitted > 0 or (rota_store_up == 1 and on (instance) rota_build_info{role="master"} unless on (instance) rota_jobs_omitted)
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} leaves jobs out of its metrics, so rules about them are blind."}

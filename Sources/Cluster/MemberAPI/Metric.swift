@@ -11,6 +11,11 @@ package enum Metric: String, CaseIterable, Sendable {
     case timers = "rota_timers"
     case timerDelay = "rota_timer_delay_seconds"
     case deliveries = "rota_hook_deliveries_total"
+    case lastSuccess = "rota_job_last_success_timestamp_seconds"
+    case lastOutcome = "rota_job_last_outcome"
+    case lastDuration = "rota_job_last_duration_seconds"
+    case nextTime = "rota_job_next_timestamp_seconds"
+    case omittedJobs = "rota_jobs_omitted"
     case requests = "rota_http_requests_total"
     case slots = "rota_slots"
     case usedSlots = "rota_slots_used"
@@ -34,6 +39,9 @@ package enum Metric: String, CaseIterable, Sendable {
     case spans = "rota_spans_total"
     case waitingSpans = "rota_spans_waiting"
 
+    /// The most scheduled jobs that one scrape has metrics of.
+    package static let jobLimit = 5_000
+
     /// The Prometheus metric type.
     package enum Kind: String, Sendable { case gauge, counter }
 
@@ -52,6 +60,11 @@ package enum Metric: String, CaseIterable, Sendable {
         case .timers: "Timers of each job, by state."
         case .timerDelay: "How long the oldest of a job's waiting timers has been due."
         case .deliveries: "Requests to each job's webhook at all members, by result."
+        case .lastSuccess: "When each scheduled job last succeeded; 0 if no success is on record."
+        case .lastOutcome: "1 for the outcome of each scheduled job's last run."
+        case .lastDuration: "How long each scheduled job's last run took."
+        case .nextTime: "When each scheduled job is next due; omitted if no time is planned."
+        case .omittedJobs: "Scheduled jobs that this scrape leaves out because there are too many."
         case .requests: "HTTP responses by method and status."
         case .slots: "The number of slots that this node has for concurrent runs."
         case .usedSlots: "The number of runs that take one of this node's slots."
@@ -87,7 +100,8 @@ package enum Metric: String, CaseIterable, Sendable {
         case .failures: ["activity"]
         case .troubles: ["tenant", "kind"]
         case .timers: ["tenant", "job", "state"]
-        case .timerDelay: ["tenant", "job"]
+        case .timerDelay, .lastSuccess, .lastDuration, .nextTime: ["tenant", "job"]
+        case .lastOutcome: ["tenant", "job", "outcome"]
         case .deliveries: ["tenant", "job", "result"]
         case .requests: ["code", "method"]
         case .endedRuns, .spans: ["outcome"]

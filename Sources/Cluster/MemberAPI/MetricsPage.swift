@@ -40,7 +40,9 @@ package struct MetricsPage: Sendable {
     }
 
     private static func escape(_ text: String) -> String {
-        text.replacing("\\", with: "\\\\")
+        // Searching bytes is much quicker than replacing, and a scrape may have many labels.
+        guard text.utf8.contains(where: "\\\"\n".utf8.contains) else { return text }
+        return text.replacing("\\", with: "\\\\")
             .replacing("\"", with: "\\\"")
             .replacing("\n", with: "\\n")
     }

@@ -59,6 +59,7 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("page", PageLimits.items),
         Self("page_bytes", PageLimits.bytes),
         Self("unpaged_jobs_bytes", Limits.unpagedJobsBytes),
+        Self("scraped_jobs", Metric.jobLimit),
         Self("faults", Problem.errorLimit),
         Self("fault_bytes", Problem.textBytes),
     ]

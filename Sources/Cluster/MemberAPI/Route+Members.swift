@@ -1,6 +1,6 @@
 // The health, readiness, metrics and OpenAPI routes of every member.
 
-internal import API
+package import API
 internal import HTTPService
 internal import Vocabulary
 
@@ -21,8 +21,12 @@ extension Route {
     }
 
     /// `GET /metrics`.
-    package static func metrics(_ text: @escaping @Sendable (Call) async -> String) -> Self {
-        Self(Endpoints.metrics, .role(.reader)) { .other(.text(await text($0.call))) }
+    package static func metrics(
+        _ text: @escaping @Sendable (Call, MetricsQuery) async throws(Problem) -> String
+    ) -> Self {
+        Self(Endpoints.metrics, .role(.reader)) { request async throws(Problem) in
+            .other(.text(try await text(request.call, request.query)))
+        }
     }
 
     /// `GET /v1/openapi.json`, which describes those of `routes` that serve an endpoint.

@@ -11,6 +11,8 @@ package final class JobSummary: Sendable {
     package let updated: Instant
     /// The job's next due time as of when this summary was made.
     package let next: Instant?
+    /// Whether the job starts by itself: by its schedule, or after other jobs.
+    package let isScheduled: Bool
     package let pause: Pause?
     let plannedPauses: [Pause]
     package let owner: String
@@ -31,6 +33,7 @@ package final class JobSummary: Sendable {
     package init(_ record: ObjectRecord, _ job: Job?, next: Instant?) {
         (key, uid, updated) = (record.key, record.uid, record.updatedAt)
         self.next = next
+        isScheduled = job.map { $0.spec.schedule != nil || !$0.spec.flow.after.isEmpty } ?? false
         pause = job?.pause
         plannedPauses = job?.plannedPauses ?? []
         owner = job?.spec.owner.lowercased() ?? ""

@@ -1,4 +1,4 @@
-// How each job's newest run ended, without asking the store about every job each time.
+// Each job's newest run and success, without asking the store about every job each time.
 
 package import LockLease
 internal import Operations
@@ -14,16 +14,20 @@ package actor LastRuns {
         package let state: RunState
         package let node: NodeName
         package let claimed: Instant
+        package let finished: Instant
 
         package init(_ run: RunRecord, newest: RunID) {
             self.newest = newest
             (id, state, node, claimed) = (run.id, run.state, run.node, run.claimedAt)
+            finished = run.finishedAt ?? run.claimedAt
         }
     }
 
     private let store: any LeaseStore
     /// The last ended run of each known job; `nil` if it has none.
     private var runs: [UID: Run?] = [:]
+    /// The last success of each job that ``successes(of:at:)`` was asked for; `nil` if it has none.
+    private var successes: [UID: Instant?] = [:]
     /// How far the event feed has been applied; `nil` if the cache must be rebuilt.
     private var position: EventPosition?
     /// Whether a caller is updating the cache; it acts as a lock across suspension points.
@@ -39,12 +43,7 @@ package actor LastRuns {
         hasAllEvents: Bool,
         at now: Instant
     ) async throws(StoreError) -> [UID: Run?] {
-        while isReading {
-            do { try await Task.sleep(for: .milliseconds(2)) } catch {
-                throw .unavailable("the request was cancelled")
-            }
-        }
-        isReading = true
+        try await beginReading()
         defer { isReading = false }
         if !hasAllEvents { position = nil }
         try await applyEvents()
@@ -66,10 +65,71 @@ package actor LastRuns {
         return runs
     }
 
+    /// Returns when each of `jobs` last succeeded, as of the last ``all(of:hasAllEvents:at:)``.
+    ///
+    /// A sharded job succeeds when all shards of a scheduled time have. A job is left out if it
+    /// never succeeded, or if that run was pruned before this cache learned of it.
+    package func successes(
+        of jobs: [UID],
+        at now: Instant
+    ) async throws(StoreError) -> [UID: Instant] {
+        try await beginReading()
+        defer { isReading = false }
+        var times: [UID: Instant] = [:]
+        for job in jobs {
+            if successes[job].map({ $0?.isAhead(of: now) == true }) ?? true {
+                let neverRan = runs[job].map { $0 == nil } ?? false
+                successes[job] = .some(neverRan ? nil : try await lastSuccess(of: job, at: now))
+            }
+            times[job] = successes[job] ?? nil
+        }
+        return times
+    }
+
+    private func lastSuccess(of job: UID, at now: Instant) async throws(StoreError) -> Instant? {
+        var filter = RunFilter()
+        (filter.job, filter.limit, filter.before) = (job, 1, .bound(after: now))
+        filter.states = Set(RunState.allCases.filter(\.isSuccessful))
+        var incomplete: Set<Instant> = []
+        while case let found = try await store.runs(filter), let oldest = found.last {
+            for run in found where !incomplete.contains(run.key.scheduledTime) {
+                let time = run.key.scheduledTime
+                let step = run.cause.isShard ? try await store.shardedStep(of: run.key) : nil
+                guard let step, step.phase != .ended || !step.state.isSuccessful else {
+                    return run.finishedAt ?? run.claimedAt
+                }
+                incomplete.insert(time)
+            }
+            (filter.before, filter.limit) = (oldest.id, 200)
+        }
+        return nil
+    }
+
+    /// Waits until no other caller is updating the cache; the caller must reset `isReading`.
+    private func beginReading() async throws(StoreError) {
+        while isReading {
+            do { try await Task.sleep(for: .milliseconds(2)) } catch {
+                throw .unavailable("the request was cancelled")
+            }
+        }
+        isReading = true
+    }
+
+    /// Updates the last success of the job of `run`, which has ended.
+    private func noteSuccess(after run: RunRecord) {
+        guard let known = successes[run.key.job], run.cause.timer == nil else { return }
+        if run.cause.isShard {
+            successes.removeValue(forKey: run.key.job)
+        } else if run.state.isSuccessful, let end = run.finishedAt, known ?? end <= end {
+            successes[run.key.job] = end
+        }
+    }
+
     /// Applies the runs that ended since `position`, or clears the cache if those events are gone.
     private func applyEvents() async throws(StoreError) {
         while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
             for case .ended(let run, _) in batches.flatMap(\.events) {
+                noteSuccess(after: run)
                 if run.cause.isShard {
                     runs.removeValue(forKey: run.key.job)
                 } else if let known = runs[run.key.job], known?.newest ?? run.id <= run.id {
@@ -79,6 +139,6 @@ package actor LastRuns {
             position = batches.last?.position ?? seen
             if batches.count < 1_000 { return }
         }
-        (position, runs) = (try await store.eventHead(), [:])
+        (position, runs, successes) = (try await store.eventHead(), [:], [:])
     }
 }

@@ -71,6 +71,20 @@ package actor UpcomingJobs {
         return summaries.filter { isWanted($0.key) }.map(\.value)
     }
 
+    /// Returns those of `jobs` that still exist, with current due times; evaluates no other job.
+    ///
+    /// - Throws: If that takes more than ten seconds.
+    package func renewed(
+        _ jobs: [JobSummary],
+        at now: Instant
+    ) async throws(Problem) -> [JobSummary] {
+        let deadline = SystemClock.monotonic + .seconds(10)
+        guard await update(refreshing: { _ in false }, and: jobs, at: now, until: deadline) else {
+            throw Problems.search.stillReadingList()
+        }
+        return jobs.compactMap { summaries[$0.key.tenant]?[$0.key.name] }
+    }
+
     /// The sharded jobs of `tenant` that can be indexed within a second.
     ///
     /// If the result is incomplete, indexing continues in the background.
@@ -104,6 +118,7 @@ package actor UpcomingJobs {
     /// Updates the index, for one caller at a time, and returns whether it is up to date.
     private func update(
         refreshing isWanted: (String) -> Bool,
+        and jobs: [JobSummary] = [],
         at now: Instant,
         until deadline: MonotonicInstant
     ) async -> Bool {
@@ -116,6 +131,11 @@ package actor UpcomingJobs {
         var isComplete = await read(at: now, until: deadline)
         for tenant in Array(tables.keys).filter(isWanted) {
             isComplete = await refreshDueTimes(tenant, at: now, until: deadline) && isComplete
+        }
+        for key in jobs.map(\.key) where tables[key.tenant]?.isOutdated(key.name, at: now) == true {
+            guard SystemClock.monotonic < deadline, await refresh(key, at: now) else {
+                return false
+            }
         }
         return isComplete
     }
@@ -231,19 +251,23 @@ package actor UpcomingJobs {
         until deadline: MonotonicInstant
     ) async -> Bool {
         while let name = tables[tenant]?.firstOutdated(at: now) {
-            guard SystemClock.monotonic < deadline else { return false }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            let record: ObjectRecord?
-            do throws(ReplicaError) { record = try await replica.record(key) } catch {
-                // The job stays stale, so the next query reads it again.
+            guard SystemClock.monotonic < deadline, await refresh(key, at: now) else {
                 return false
-            }
-            if let record {
-                guard await put(record, at: now) else { return false }
-            } else {
-                tables[tenant]?.remove(name)
             }
         }
         return hasReadJobList
+    }
+
+    /// Recomputes one job's due time, and returns whether it could.
+    private func refresh(_ key: ObjectKey, at now: Instant) async -> Bool {
+        let record: ObjectRecord?
+        do throws(ReplicaError) { record = try await replica.record(key) } catch {
+            // The job stays stale, so the next query reads it again.
+            return false
+        }
+        if let record { return await put(record, at: now) }
+        tables[key.tenant]?.remove(key.name)
+        return true
     }
 }

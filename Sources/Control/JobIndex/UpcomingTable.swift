@@ -144,6 +144,11 @@ package struct UpcomingTable: Sendable {
         return nil
     }
 
+    /// Whether the due time of the job `name` has passed at `now`, or was invalidated.
+    func isOutdated(_ name: String, at now: Instant) -> Bool {
+        indexes[name].flatMap { slots[Int($0)].due }.map { $0 <= now } ?? false
+    }
+
     /// The jobs due after `now`, soonest first and each once, at O(log jobs) per step.
     ///
     /// Jobs whose due time has passed or was invalidated are left out, as their next one is

@@ -26,6 +26,8 @@ struct MasterContext: Sendable {
     let storeProbe = StoreProbe<StorePulse>()
     /// Counts the incidents for the metrics page, with a timeout.
     let incidentProbe = StoreProbe<IncidentCounts>()
+    /// Collects the jobs' metrics, with a timeout.
+    let jobProbe = StoreProbe<JobMetrics>()
     /// Where others dial this master, `host:port`.
     let address: String
     let log: DaemonLog

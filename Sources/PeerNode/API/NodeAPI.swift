@@ -34,7 +34,7 @@ struct NodeAPI: Sendable {
 
     private var ownRoutes: [Route] {
         [
-            .metrics { _ in await NodeMetrics.text(of: node) },
+            .metrics { _, _ in await NodeMetrics.text(of: node) },
             .openAPI("The HTTP API of a node.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
             Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in

@@ -157,3 +157,50 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations: {summary: "Nearly all slots are taken. Add nodes or slots."}
+  - name: daily jobs are due at hours 1 and 25; the weekly one is not due, and a master has forgotten one success
+    interval: 5m
+    input_series:
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="healthy"}', values: 0x11 3660x287 90060x100}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="healthy"}', values: 3600x11 90000x287 176400x100}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="broken"}', values: 0x11 3660x388}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="broken"}', values: 3600x11 90000x287 176400x100}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m2",job="rota",tenant="shop",exported_job="broken"}', values: 0x11 3660x388}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m2",job="rota",tenant="shop",exported_job="broken"}', values: 3600x11 90000x287 176400x100}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="never"}', values: 0x400}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="never"}', values: 3600x11 90000x287 176400x100}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="forgotten"}', values: 0x11 3660x287 90060x5 0x100}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="forgotten"}', values: 3600x11 90000x287 176400x100}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="weekly"}', values: 0x400}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="weekly"}', values: 500000x400}
+      - {series: 'rota_job_last_success_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="paused"}', values: 0x400}
+      - {series: 'rota_job_next_timestamp_seconds{instance="m1",job="rota",tenant="shop",exported_job="paused"}', values: 3600x11 stale}
+    alert_rule_test:
+      - {alertname: RotaJobNoSuccess, eval_time: 26h5m}
+      - alertname: RotaJobNoSuccess
+        eval_time: 26h30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rota, tenant: shop, exported_job: never}
+            exp_annotations: {summary: "never of shop has had no success for 26 hours. See rota why."}
+      - alertname: RotaJobNoSuccess
+        eval_time: 27h30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rota, tenant: shop, exported_job: never}
+            exp_annotations: {summary: "never of shop has had no success for 26 hours. See rota why."}
+          - exp_labels: {severity: warning, job: rota, tenant: shop, exported_job: broken}
+            exp_annotations: {summary: "broken of shop has had no success for 26 hours. See rota why."}
+  - name: one master has too many jobs, and another lists none
+    interval: 1m
+    input_series:
+      - {series: 'rota_jobs_omitted{instance="m1"}', values: 0x4 7x30}
+      - {series: 'rota_jobs_omitted{instance="m2"}', values: 0x4 stale}
+      - {series: 'rota_store_up{instance="m2"}', values: 1x35}
+      - {series: 'rota_build_info{role="master",instance="m2"}', values: 1x35}
+    alert_rule_test:
+      - {alertname: RotaJobsUnwatched, eval_time: 19m}
+      - alertname: RotaJobsUnwatched
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: m1}
+            exp_annotations: {summary: "m1 leaves jobs out of its metrics, so rules about them are blind."}
+          - exp_labels: {severity: warning, instance: m2}
+            exp_annotations: {summary: "m2 leaves jobs out of its metrics, so rules about them are blind."}

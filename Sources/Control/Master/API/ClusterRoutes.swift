@@ -21,7 +21,9 @@ struct ClusterRoutes: RouteGroup {
             return ["store", "list"]
         }
         Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none)
-        Route.metrics { await MasterMetrics.text(of: master, for: $0) }
+        Route.metrics { call, query async throws(Problem) in
+            try await MasterMetrics.text(of: master, for: call, jobs: query.terms)
+        }
         Route(Endpoints.index, .role(.reader)) { _ in index }
         Route.openAPI("Cron for a fleet.") { MasterAPI.routes(master) }
         Route(Endpoints.cluster, .role(.reader)) { request in

@@ -1,17 +1,33 @@
 // The master's Prometheus metrics.
 
 internal import API
+internal import HTTPService
+internal import JobIndex
 internal import JobList
 internal import Gossip
 internal import LockLease
 internal import MemberAPI
+internal import Operations
 internal import Vocabulary
 
 /// The master's metrics in the text format 0.0.4.
 enum MasterMetrics {
     /// Renders the metrics, limited to the tenant of `call` unless the caller has a cluster role.
-    static func text(of master: MasterContext, for call: Call) async -> String {
+    ///
+    /// `filter`, and a tenant that the request names, select the jobs of ``JobMetrics``.
+    ///
+    /// - Throws: If `filter` is invalid.
+    static func text(
+        of master: MasterContext,
+        for call: Call,
+        jobs filter: String
+    ) async throws(Problem) -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
+        let terms = try JobQuery(filter, at: master.clock.now)
+        let owner = call.request.parameter("tenant") == nil ? tenant : call.tenant
+        async let jobs = master.jobProbe.result(about: "\(owner ?? "*") \(filter)") {
+            try await JobMetrics(master, matching: terms, in: owner)
+        }
         async let isStoreUp = master.storeProbe.isUp(master.store)
         let incidents = await master.incidentProbe.result(about: tenant) {
             try await IncidentCounts(master, of: tenant)
@@ -26,6 +42,7 @@ enum MasterMetrics {
         page.add(.storeUp, while: await isStoreUp)
         page.addFailures(of: master.monitor)
         incidents?.add(to: &page)
+        await jobs?.add(to: &page)
         for (method, status, count) in master.requests.all() {
             page.add(.requests, count: count, "\(status)", method)
         }

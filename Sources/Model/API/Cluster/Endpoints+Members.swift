@@ -9,7 +9,11 @@ extension Endpoints {
         "/readyz",
         "Reports whether the member is ready"
     )
-    package static let metrics = text("/metrics", "Returns Prometheus metrics")
+    package static let metrics = GetEndpoint<Nothing, MetricsQuery, Nothing>(
+        "/metrics",
+        "Returns Prometheus metrics",
+        media: [EndpointDescription.text]
+    )
     package static let openAPI = GetEndpoint<Nothing, Nothing, Nothing>(
         "/v1/openapi.json",
         "Describes the API",
@@ -38,6 +42,13 @@ extension Endpoints {
     ) -> Endpoint<Nothing, Nothing, Nothing, Nothing> {
         Endpoint(pattern, summary, media: [EndpointDescription.text])
     }
+}
+
+/// The jobs that a scrape has metrics of; nodes accept it too, so that all targets can share a URL.
+package struct MetricsQuery: PayloadStruct {
+    package var terms = ""
+
+    package static let table = FieldTable<Self>([.jobTerms(\.terms)])
 }
 
 /// The release of a master.
