@@ -424,11 +424,11 @@ declare namespace API {
     /** The tenant that the request applies to. */
     tenant: string;
     /** The caller's role in the request's tenant. */
-    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** The role in each tenant. */
-    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
+    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup'>;
     /** The cluster-wide role, which also applies in every tenant. */
-    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** For a token: the application that it is limited to. */
     app: string | null;
     /** For a token: when it expires. */
@@ -2237,7 +2237,7 @@ declare namespace API {
     /** The token's tenant, or `*` for all. */
     tenant: string | null;
     /** The token's role. */
-    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** The application that the token is limited to. */
     app: string | null;
     /** When the token expires. */
@@ -2363,9 +2363,9 @@ declare namespace API {
     /** The time zone in which the user sees times. */
     zone: string | null;
     /** The role in each tenant. */
-    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
+    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup'>;
     /** The cluster-wide role, which also applies in every tenant. */
-    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** The user's identity at the single sign-on provider. */
     subject: string | null;
     /** A new single-use sign-in link. */

@@ -105,6 +105,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case problemReports
     /// Nodes start nothing and send nothing while the cluster is on hold.
     case clusterHold
+    /// Tokens with the role `backup`, which older members take for unknown tokens.
+    case backupTokens
 
     package var since: Release {
         switch self {
@@ -118,7 +120,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
-        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold:
+        case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold,
+            .backupTokens:
             Release(0, 5, 0)
         }
     }
@@ -137,7 +140,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
-            .problemReports, .clusterHold:
+            .problemReports, .clusterHold,
+            .backupTokens:
             false
         }
     }

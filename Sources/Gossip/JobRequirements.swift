@@ -62,7 +62,8 @@ extension ClusterFeature {
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
             .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
-            .problemReports, .clusterHold:
+            .problemReports, .clusterHold,
+            .backupTokens:
             false
         }
     }

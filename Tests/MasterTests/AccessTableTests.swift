@@ -47,6 +47,32 @@ struct `Every route` {
         try await yard.end()
     }
 
+    @Test func `but the backup refuses a backup token`() async throws {
+        let yard = try await ClusterYard()
+        let wanted: Value = ["name": "nightly", "role": "backup", "tenant": "*"]
+        let token = try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
+        var admitted: [String] = []
+        for (method, pattern) in try await routes(yard) {
+            let path = pattern.replacing(/\{\w+\}/, with: "acme")
+            let status = try await yard.send(method, path, token: token).status
+            // Open routes treat it like any stranger.
+            guard status != 403, try await yard.send(method, path, token: "none").status == 401
+            else { continue }
+            admitted.append("\(status) \(method) \(pattern)")
+        }
+        #expect(admitted == ["200 GET /v1/cluster/backup"])
+        #expect(
+            try await yard.send("POST", "/v1/sessions", ["token": .string(token)]).status == 403
+        )
+        for wrong: Value in [
+            ["name": "a", "role": "backup"], wanted.with(["tenant": "shop"]),
+            wanted.with(["app": "shop"]),
+        ] {
+            #expect(try await yard.send("POST", "/v1/tokens", wrong).text.contains("--cluster"))
+        }
+        try await yard.end()
+    }
+
     /// Answers the ids of what has no name.
     private func hideMessages(_ yard: ClusterYard) async throws -> [String: String] {
         let items: Value = [

@@ -727,6 +727,7 @@ export default {
   'token-unknown': '无法识别该令牌；它已被撤销，或属于其他集群。',
   'token-expired': ['令牌已于 {end} 到期。', '请联系管理员：rota token create'],
   'rights-ended': '此请求等待期间，其令牌、会话或角色已失效。它所请求的修改可能已经生效。',
+  'token-for-backups': ['此令牌的角色是 backup：只能读取集群的备份。', 'rota cluster backup FILE，或改用其他令牌'],
   'token-for-app': ['此令牌属于应用 {app}：只能访问任务 {app}/… 及其运行。', '请指明其中之一；此类令牌不能列出、批量应用或安排维护窗口'],
   'share-used-up': ['{who}在此成员上已有 {count} 个{use}，达到了其份额。', '请关闭一些，或改用其他成员'],
   'streams-open': '打开的订阅、日志、轮询或等待',
@@ -1215,6 +1216,7 @@ export default {
   'range-invalid': '这不是范围；请写两个偏移量，较小的在前',
   'message-empty': '请填写 template，或 title 和 text',
   'token-name-invalid': '请用一行文字说明令牌的用途',
+  'backup-token-needs-cluster': '备份令牌属于所有租户，且不属于任何应用；请加上 --cluster，或将租户设为 *',
   'worker-token-needs-app': 'Worker 的令牌只属于一个租户的一个应用；请指明两者',
 
   // What is wrong with the fields of a job and of what it names, but for its task.

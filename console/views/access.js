@@ -151,7 +151,7 @@ const addToken = () =>
     t`New token`,
     () => [
       input(t`Name`, 'name', { required: true }),
-      roleField(t`Role`, 'role', 'reader', [...ROLES, 'worker']),
+      roleField(t`Role`, 'role', 'reader', [...ROLES, 'worker', 'backup']),
       input(t`Expires after (optional)`, 'ttl', { placeholder: '90d' }),
       input(t`Only for this app (optional)`, 'app'),
       mayOnCluster('admin') && checkbox(t`All tenants`, { name: 'tenant', value: '*' }),

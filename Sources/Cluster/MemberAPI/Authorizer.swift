@@ -17,6 +17,8 @@ package import Vocabulary
 /// API tokens are looked up in the local copy of the job list. The tokens of nodes and masters are
 /// checked against the cluster's keys.
 package final class Authorizer: Sendable {
+    private static let backupPath = Endpoints.backup().path
+
     private let replica: Replica
     private let keys: GossipKeys
     private let store: any LeaseStore
@@ -46,13 +48,21 @@ package final class Authorizer: Sendable {
         guard let token = AccessToken(text) else {
             throw Problems.callers.tokenMalformed()
         }
-        return try await principal(ofToken: token.digest.description, from: request.peer)
+        return try await principal(
+            ofToken: token.digest.description,
+            from: request.peer,
+            isBackingUp: request.method == "GET" && request.path == Self.backupPath
+        )
     }
 
     /// Returns the caller whose token has `digest`, and records its use from `address`.
+    ///
+    /// A backup token identifies an admin if the request `isBackingUp`, and is refused otherwise.
+    /// So no other route, sign-in or emulated API has to know that role.
     package func principal(
         ofToken digest: String,
-        from address: String
+        from address: String,
+        isBackingUp: Bool = false
     ) async throws(Problem) -> Principal {
         let found: ObjectRecord?
         do {
@@ -68,7 +78,9 @@ package final class Authorizer: Sendable {
             throw Problems.callers.tokenExpired(end)
         }
         recordUse(of: digest, from: address)
-        var principal = Principal(name: scope.name, tenant: scope.tenant, role: scope.role)
+        guard scope.role != .backup || isBackingUp else { throw Problems.callers.tokenForBackups() }
+        let role = scope.role == .backup ? .admin : scope.role
+        var principal = Principal(name: scope.name, tenant: scope.tenant, role: role)
         (principal.token, principal.scope) = (digest, scope)
         principal.tokenRevision = record.revision
         return principal

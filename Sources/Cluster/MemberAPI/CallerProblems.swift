@@ -55,6 +55,12 @@ package final class CallerProblems: Catalogue {
         change may have been applied.
         """
     )
+    package let tokenForBackups = PlainProblemType(
+        "token-for-backups",
+        .notAllowed,
+        "This token has the role backup: it can only read a backup of the cluster.",
+        hint: "rota cluster backup FILE, or use another token"
+    )
     package let tokenForApp = ProblemType<String>(
         "token-for-app",
         .notAllowed,

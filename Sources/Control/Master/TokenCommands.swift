@@ -31,7 +31,7 @@ enum TokenCommands {
                 .text(
                     "role",
                     "ROLE",
-                    "reader, operator, editor, admin or worker (default: reader)",
+                    "reader, operator, editor, admin, worker or backup (default: reader)",
                     from: .choices(Role.tokenRoles.map(\.word))
                 ),
                 .text(
@@ -104,6 +104,9 @@ enum TokenCommands {
             throw MemberError(
                 "A worker token must be limited to one app in one tenant. Add --app APP"
             )
+        }
+        guard role != .backup || app == nil && tenant == "*" else {
+            throw MemberError("A backup token is for all tenants and no app. Add --tenant '*'")
         }
         let token = try await create(name: name, tenant: tenant, role: role, app: app) {
             try openStore(url)

@@ -1,7 +1,9 @@
 // The roles of users and tokens.
 
-/// A permission level; each includes the permissions of those before it.
+/// A permission level; from `reader` on, each includes the permissions of the one before it.
 package enum Role: Int, Comparable, CaseIterable, Sendable {
+    /// For tokens that may only read a backup of the cluster.
+    case backup = -2
     /// For tokens that may only take one app's work, and can read nothing.
     case worker = -1
     case reader
@@ -13,15 +15,15 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
 
     /// The roles that users can have.
     package static let allCases: [Self] = [.reader, .operator, .editor, .admin]
-    package static let tokenRoles = allCases + [.worker]
+    package static let tokenRoles = allCases + [.worker, .backup]
 
-    /// Parses the name of a role that a token can have, which includes `worker`.
+    /// Parses the name of a role that a token can have, which includes `worker` and `backup`.
     package init?(tokenWord word: String) {
         guard let role = Self.tokenRoles.first(where: { $0.word == word }) else { return nil }
         self = role
     }
 
-    /// Parses the name of a role that a user can have, which excludes `worker`.
+    /// Parses the name of a role that a user can have, which excludes those two.
     package init?(word: String) {
         guard let role = Self.allCases.first(where: { $0.word == word }) else { return nil }
         self = role

@@ -34,6 +34,12 @@ package enum Terminal {
     /// Writes out what `print` has buffered, so that other output does not overtake it.
     package static func flush() { fflush(nil) }
 
+    /// Writes all of `bytes` to standard output, for data that is worthless if a part is missing.
+    package static func deliver(_ bytes: [UInt8]) throws(SystemError) {
+        guard !Descriptor.write(bytes, to: STDOUT_FILENO) else { return }
+        throw .last(while: "write standard output")
+    }
+
     /// At most `limit` bytes of standard input, as soon as there are any; empty at its end.
     package static func read(limit: Int) throws(SystemError) -> [UInt8] {
         var buffer = [UInt8](repeating: 0, count: limit)

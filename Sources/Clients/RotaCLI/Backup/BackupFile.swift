@@ -31,12 +31,16 @@ private struct Checksum {
 }
 
 /// Writes a backup; an existing file at the path is not replaced until ``finish()``.
+///
+/// The path `-` is standard output. A stream that ends early lacks the checksum, so it is never
+/// taken for a backup.
 struct BackupWriter {
-    private let draft: DraftFile
+    /// The file being written; `nil` for standard output.
+    private let draft: DraftFile?
     private var checksum = Checksum()
 
     init(path: String) throws(Failure) {
-        draft = try Self.writing { try DraftFile(for: path) }
+        draft = path == "-" ? nil : try Self.writing { try DraftFile(for: path) }
         try write(BackupFile.firstLine)
     }
 
@@ -46,12 +50,16 @@ struct BackupWriter {
 
     mutating func finish() throws(Failure) {
         try write(checksum.lastLine)
-        try Self.writing { try draft.publish() }
+        try Self.writing { try draft?.publish() }
     }
 
     private mutating func write(_ line: [UInt8]) throws(Failure) {
         checksum.add(line)
-        try Self.writing { try draft.append(line) }
+        if let draft { return try Self.writing { try draft.append(line) } }
+        let next = "check the program or the disk that receives it, and discard what it got"
+        try Failure.wrapping(as: "The backup cannot be written", next: next) {
+            try Terminal.deliver(line)
+        }
     }
 
     private static func writing<Result>(_ work: () throws -> Result) throws(Failure) -> Result {
@@ -60,7 +68,7 @@ struct BackupWriter {
     }
 }
 
-/// Reads a verified backup, keeping one page in memory at a time.
+/// Reads a verified backup, keeping one page in memory at a time, or all of standard input (`-`).
 struct BackupReader {
     /// The first page, with the backup's id and creation time.
     private(set) var head = Encoded<BackupHead>(reading: .null)
@@ -78,8 +86,8 @@ struct BackupReader {
     ///
     /// - Throws: If the file is not a backup, is from a newer release, or is truncated or corrupt.
     init(path: String) throws(Failure) {
-        self.path = path.sanitized
-        file = try Self.reading { try LineFile(path: path) }
+        self.path = path == "-" ? "Standard input" : path.sanitized
+        file = path == "-" ? LineFile() : try Self.reading { try LineFile(path: path) }
         try checkVersion()
         try checkPages()
     }

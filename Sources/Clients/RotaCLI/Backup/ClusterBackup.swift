@@ -39,15 +39,20 @@ struct ClusterBackup: CommandHandler {
     let session: Session
 
     func backUp() async throws(Failure) {
-        let path = try path()
+        let path = try path(or: .output)
         // A user who meant to type `restore` would overwrite the backup.
-        if FileStore.exists(path) { try session.confirm("Overwrite \(path) with a new backup") }
+        if path != "-", FileStore.exists(path) {
+            try session.confirm("Overwrite \(path) with a new backup")
+        }
         let summary = try await fetch(into: path)
-        session.report(
-            "\(path) holds \(summary.countsText)",
-            object: .object(summary.members(file: path)),
-            as: "backup/\(summary.id)"
-        )
+        let (object, title) = (Value.object(summary.members(file: path)), "backup/\(summary.id)")
+        if path != "-" {
+            session.report("\(path) holds \(summary.countsText)", object: object, as: title)
+        } else if let document = session.settings.format.text(of: object, as: [title]) {
+            session.system.printError(document)
+        } else {
+            session.printNote("✓ the backup holds \(summary.countsText)")
+        }
         if let note = summary.noteOnWhatToKeep { session.printNote(note) }
         if let warning = summary.warning {
             session.warn(
@@ -80,7 +85,7 @@ struct ClusterBackup: CommandHandler {
     }
 
     func restore() async throws(Failure) {
-        let path = try path()
+        let path = try path(or: .input)
         defer { session.clearProgress() }
         session.showProgress("Checking \(path.sanitized)")
         let file = try BackupReader(path: path)
@@ -239,14 +244,11 @@ struct ClusterBackup: CommandHandler {
         }
     }
 
-    private func path() throws(Failure) -> String {
+    /// The name of the file; `-` stands for `stream`, which must not be a terminal.
+    private func path(or stream: Terminal.Stream) throws(Failure) -> String {
         let path = given.argument("FILE") ?? ""
-        guard path != "-", !path.isEmpty else {
-            throw .usage(
-                """
-                a backup cannot use standard input or output. Give a file name, such as rota.backup
-                """
-            )
+        guard !path.isEmpty, path != "-" || !session.system.terminal.isTerminal(stream) else {
+            throw .usage("a backup needs a file name, such as rota.backup, or - and a pipe")
         }
         return path
     }

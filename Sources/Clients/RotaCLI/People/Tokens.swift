@@ -20,7 +20,7 @@ struct Tokens: CommandHandler {
         "role",
         "ROLE",
         "The token's role; reader by default",
-        from: .choices(RotaTable.roles + ["worker"])
+        from: .choices(Role.tokenRoles.map(\.word))
     )
     static let lifetime = Option.duration(
         "ttl",

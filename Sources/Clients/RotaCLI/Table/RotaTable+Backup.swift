@@ -8,12 +8,13 @@ extension RotaTable {
             "cluster backup",
             "Save jobs, calendars, tokens, runs and logs to one file",
             details: """
-                Requires the admin role for all tenants. Jobs keep running during the backup. The \
-                file appears only once it is complete, and only you can read it. A warning lists \
-                any logs that could not be fetched. Members are not backed up. Secrets stay \
-                encrypted, and a restore needs the cluster's recovery file to decrypt them.
+                Requires the role admin or backup for all tenants. Jobs keep running during the \
+                backup. The file appears only once it is complete, and only you can read it. A \
+                warning lists any logs that could not be fetched. Members are not backed up. \
+                Secrets stay encrypted, and a restore needs the cluster's recovery file to decrypt \
+                them. With -, the summary goes to standard error, in any output format.
                 """,
-            arguments: [Argument("FILE", "The file to write", from: .files)],
+            arguments: [Argument("FILE", "The file to write; - for standard output", from: .files)],
             options: [confirmed],
             examples: [
                 "rota cluster backup rota.backup": "Back up the whole cluster.",
@@ -28,7 +29,13 @@ extension RotaTable {
                 another kind of store, and other nodes. Whatever was due since the backup is \
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
-            arguments: [Argument("FILE", "A file created by rota cluster backup", from: .files)],
+            arguments: [
+                Argument(
+                    "FILE",
+                    "A file created by rota cluster backup; - for standard input",
+                    from: .files
+                )
+            ],
             options: [ClusterBackup.recoveryFile, ClusterBackup.secretsOnly, ClusterBackup.hold],
             examples: [
                 "rota cluster restore rota.backup": "Restore while the new cluster is running."

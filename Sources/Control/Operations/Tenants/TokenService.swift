@@ -1,5 +1,6 @@
 // Creating, listing and revoking tokens.
 
+internal import Gossip
 internal import JobList
 internal import LockLease
 package import Manifests
@@ -23,6 +24,9 @@ package struct TokenService: OperationService {
         try caller.require(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
         if let limit = caller.expires, let end = scope.expires, end > limit {
             throw Problems.people.tokenOutlastsYours(limit)
+        }
+        if scope.role == .backup, case let old = editor.fleet.lacking(.backupTokens), !old.isEmpty {
+            throw Problems.edits.releaseLacksFeature(scope.name, "the role backup", old, "read")
         }
         var scope = scope
         scope.expires = scope.expires ?? caller.expires

@@ -171,6 +171,10 @@ package struct TokenRequest: PayloadStruct {
         if isWorker, request.app == nil || request.tenant == "*" {
             members.report(\.app, Reasons.requests.workerTokenNeedsApp())
         }
+        // Without a tenant, the request is checked again once that is known.
+        if request.role?.known == .backup, request.app != nil || request.tenant ?? "*" != "*" {
+            members.report(\.role, Reasons.requests.backupTokenNeedsCluster())
+        }
         func check(_ name: String?, at path: PartialKeyPath<Self>) {
             guard let name, !ObjectKey.isValid(name: name) else { return }
             members.location(of: path).reportInvalid(.string(name), write: "a-z, 0-9 and . _ / -")

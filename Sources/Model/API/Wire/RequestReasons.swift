@@ -24,6 +24,10 @@ package final class RequestReasons: Catalogue {
         "token-name-invalid",
         "give the token a one-line name that says who uses it"
     )
+    package let backupTokenNeedsCluster = PlainSentence(
+        "backup-token-needs-cluster",
+        "a backup token is for all tenants and no app; add --cluster, or set the tenant to *"
+    )
     package let workerTokenNeedsApp = PlainSentence(
         "worker-token-needs-app",
         "a worker token is limited to one app of one tenant; specify both"
