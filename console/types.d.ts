@@ -14,6 +14,8 @@ declare namespace API {
     scope?: JoinScope;
     /** Whether the store also holds the logs. */
     logs_in_store?: boolean;
+    /** The masters' addresses. */
+    masters?: Array<string>;
   }
   interface AdmissionSecrets {
     /** The text of the cluster's key file. */

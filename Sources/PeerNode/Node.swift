@@ -38,6 +38,9 @@ package struct Node: Sendable {
         var router = NodeAPI(node: context).router { request async throws(Problem) in
             try await authorizer.principal(of: request)
         }
+        if settings.member.tls != nil {
+            router.masters = { await context.replica.masterAddresses(among: context.members) }
+        }
         router.compatHandler = context.compat.respond
         router.tenancy = context.operations.editor.tenancy
         server.router.open(router, onOversized: context.operations.oversizedReader)

@@ -46,9 +46,13 @@ package enum JoinCommand {
         )
     }
 
+    /// Runs `join`; a host that becomes a master's also gets a context, if there is a `tokenStep`.
+    ///
+    /// That step creates an admin `token` with a `name` in a `store`.
     package static func run(
         _ invocation: Invocation,
-        as program: MemberProgram
+        as program: MemberProgram,
+        tokenStep: ServiceStep? = nil
     ) async throws -> Int32 {
         let argument = invocation.argument("INVITATION") ?? ""
         let invitation = try Invitation(
@@ -87,7 +91,8 @@ package enum JoinCommand {
             admission.response,
             from: admission.master,
             on: &host,
-            waitingUntil: deadline
+            waitingUntil: deadline,
+            tokenStep: tokenStep
         )
         return 0
     }
@@ -125,7 +130,8 @@ package enum JoinCommand {
         _ response: AdmissionView,
         from master: String,
         on host: inout HostInstaller,
-        waitingUntil deadline: MonotonicInstant
+        waitingUntil deadline: MonotonicInstant,
+        tokenStep: ServiceStep?
     ) async throws {
         let secrets = response.secrets
         let offered = try KeyRing(text: secrets.keys)
@@ -153,6 +159,16 @@ package enum JoinCommand {
         try host.chooseAddress(seen: response.seenAt)
         try host.reportKeptSettings()
         try host.makeFolders()
+        if let tokenStep, installed?.runs(.master) != true {
+            // Masters before 0.5.0 name no others.
+            let masters = response.masters.isEmpty ? [master] : response.masters
+            let (user, name) = (host.user, "admin@\(try MemberOptions.name(host.plan.name))")
+            await AdminContext.save(joining: masters, authority: secrets.authority, for: host.plan)
+            {
+                let request: Value = ["store": .string(url), "name": .string(name)]
+                return try await tokenStep.run(request, as: user, of: .master).text("token")
+            }
+        }
         try host.install(
             ring,
             storeURL: url,

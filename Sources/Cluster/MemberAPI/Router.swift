@@ -1,5 +1,6 @@
 // Authorises requests and dispatches each to its handler.
 
+internal import API
 package import HTTPClient
 internal import LockLease
 internal import Manifests
@@ -28,6 +29,8 @@ package struct Router: Sendable {
     package var tenancy: Tenancy?
     /// Checks whether a tenant is missing, and suggests the one that may be meant.
     package var missingTenant: @Sendable (String) async -> MissingTenant? = { _ in nil }
+    /// Lists the masters for callers that ask with ``Endpoints/mastersHeader``; `nil` without TLS.
+    package var masters: (@Sendable () async -> [String])?
     private let watch = AccessWatch()
     private let shares: ConnectionShares
     private let patterns: [PathPattern]
@@ -145,6 +148,10 @@ package struct Router: Sendable {
             response = error.response
         }
         await flagMissingTenant(in: &response, to: call, route)
+        if request.header(Endpoints.mastersHeader.lowercased()) != nil, let masters {
+            let addresses = await masters().joined(separator: ",")
+            if !addresses.isEmpty { response.headers.append((Endpoints.mastersHeader, addresses)) }
+        }
         return response
     }
 

@@ -10,6 +10,7 @@ internal import LockLease
 internal import Membership
 internal import Platform
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// The entry point of `rota-master`, which parses and runs its commands.
@@ -61,13 +62,14 @@ package enum MasterCommand {
     package static func main(_ arguments: [String]) async -> Int32 {
         let steps = [
             InitCommand.step(makeAdmin), JoinCommand.step, RecoveryCommands.step(makeAdmin),
-            MoveCommand.step,
+            MoveCommand.step, tokenStep,
         ]
         return await MemberProgram.master.main(arguments, table: table, steps: steps) {
             invocation in
             switch invocation.path {
             case ["init"]: return try await InitCommand.run(invocation, makeAdmin: makeAdmin)
-            case ["join"]: return try await JoinCommand.run(invocation, as: .master)
+            case ["join"]:
+                return try await JoinCommand.run(invocation, as: .master, tokenStep: tokenStep)
             case ["recover"]:
                 return try await RecoveryCommands.recover(invocation, makeAdmin: makeAdmin)
             case ["recovery", "create"]: return try await RecoveryCommands.create(invocation)
@@ -119,13 +121,25 @@ package enum MasterCommand {
         return 0
     }
 
+    private static let tokenStep = ServiceStep("token") { request in
+        let store = try openStore(request.text("store"))
+        return [
+            "token": .string(try await makeAdminToken(in: store, named: request.text("name")).text)
+        ]
+    }
+
+    private static func makeAdminToken(
+        in store: any LeaseStore,
+        named name: String
+    ) async throws -> AccessToken {
+        try await TokenCommands.create(name: name, tenant: "*", role: .admin) { store }
+    }
+
     private static func makeAdmin(
         in store: any LeaseStore,
         at url: String
     ) async throws -> (token: AccessToken, link: String?) {
-        let token = try await TokenCommands.create(name: "admin", tenant: "*", role: .admin) {
-            store
-        }
+        let token = try await makeAdminToken(in: store, named: "admin")
         let code = try await Accounts(store: store) { SystemClock.wall }.createFirstUser(
             by: .command("init")
         )

@@ -70,6 +70,11 @@ struct MasterContext: Sendable {
         return listed.sorted { $0.name < $1.name }
     }
 
+    /// Where clients reach the masters, beginning with this one.
+    func masterAddresses() async -> [String] {
+        await [address] + replica.masterAddresses(among: gossip.members).filter { $0 != address }
+    }
+
     /// The listed members, plus nodes that are known only from their sessions in the store.
     func allMembers() async throws(Problem) -> [Member] {
         let listed = await listedMembers()

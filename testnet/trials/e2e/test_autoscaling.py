@@ -52,9 +52,6 @@ def test_all_hosts_are_replaced(store: str, is_full: bool) -> None:
             successor.join(master.rota("cluster", "join-token", "create", "masters", "--role", "master"), role="master")
             successor.start("master")
             master.stop()
-            shutil.copytree(master.home / ".config", successor.home / ".config")
-            contexts = successor.home / ".config/rota/contexts.json"
-            contexts.write_text(contexts.read_text().replace(f":{master.port}", f":{successor.port}"))
             eventually(lambda: "forgotten" in successor.rota("node", "forget", "first-master", "--yes", code=None) + successor.notes)
             return successor
 

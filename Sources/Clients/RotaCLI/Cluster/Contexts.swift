@@ -55,8 +55,13 @@ struct Contexts: CommandHandler {
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) is not a valid name. Use only a-z 0-9 . _ / -")
         }
-        let invited = try await Invitations.accept(given.text(Self.invitation), in: session.system)
-        guard let urls = given.text(GlobalOption.url) ?? invited?.url else {
+        let named = try given.text(GlobalOption.url).map(ClusterContext.urls)
+        let invited = try await Invitations.accept(
+            given.text(Self.invitation),
+            orAsk: named ?? [],
+            in: session.system
+        )
+        guard let urls = named ?? invited.map({ [$0.url] }) else {
             throw .usage(
                 "--url is missing: the URLs of the masters",
                 next: "rota context add \(name) --url https://m1:8470"
@@ -71,7 +76,7 @@ struct Contexts: CommandHandler {
             )
         }
         file.contexts[name] = ClusterContext(
-            urls: try ClusterContext.urls(in: urls),
+            urls: urls,
             tenant: given.text(GlobalOption.tenant),
             // Reuse the token from the settings: standard input can be read only once.
             token: given.text(GlobalOption.tokenFile) == nil
@@ -107,13 +112,19 @@ struct Contexts: CommandHandler {
             context = file.contexts[known] ?? context
             hasToken = (context.token ?? context.tokenFile) != nil
         }
+        let learned = given.argument("NAME") != nil || session.settings.learnsMasters
+        let others = learned ? KnownMasters(of: context, in: session.system)?.recall() ?? [] : []
         let facts = FactSheet([
-            "context": name ?? "none", "masters": context.shownURLs.joined(separator: ", "),
+            "context": name ?? "none",
+            "masters": (context.shownURLs + others).joined(separator: ", "),
             "tenant": context.tenant ?? "the token's tenant",
             "sign-in": hasToken ? "by token" : "no token",
             "file": session.system.folders.contextFile,
         ])
-        session.print(redacted(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
+        let shown = redacted(name ?? "", context).with(
+            others.isEmpty ? [:] : ["learned_urls": .of(others)]
+        )
+        session.print(shown, as: "context/\(name ?? "none")", facts: facts)
     }
 
     private func existingName(in file: ContextFile) throws(Failure) -> String {

@@ -38,23 +38,33 @@ struct Invitations: CommandHandler {
     }
 
     /// Returns the URL of the inviting master and its verified certificate authority.
+    ///
+    /// If that master does not respond, the authority is fetched from one of `others`.
     static func accept(
         _ text: String?,
+        orAsk others: [String],
         in system: CommandEnvironment
     ) async throws(Failure) -> (url: String, authority: String)? {
         guard let text else { return nil }
+        var reasons: [String] = []
         do {
             let invitation = try Invitation(text)
-            let url = invitation.url + Endpoints.authority().path
-            let call = APICall(url: url, timeout: .seconds(15), trust: .anybody)
-            let response = try await system.transport.send(call)
-            return (invitation.url, try invitation.authority(in: response.body))
-        } catch let error as APITransportError {
-            throw Failure(
-                .unreachable,
-                "The master named in the invitation cannot be reached",
-                why: error.reason.sanitized
-            )
+            for master in [invitation.url] + others.filter({ $0 != invitation.url }) {
+                let url = master + Endpoints.authority().path
+                let call = APICall(url: url, timeout: .seconds(15), trust: .anybody)
+                let response: ClientResponse
+                do throws(APITransportError) {
+                    response = try await system.transport.send(call)
+                } catch {
+                    reasons.append(error.reason)
+                    continue
+                }
+                let authority = try invitation.authority(
+                    in: response.body,
+                    from: master == invitation.url ? nil : master.withoutCredentials
+                )
+                return (invitation.url, authority)
+            }
         } catch {
             throw Failure(
                 "The invitation is not valid",
@@ -62,5 +72,10 @@ struct Invitations: CommandHandler {
                 next: "rota cluster invite --role client"
             )
         }
+        throw Failure(
+            .unreachable,
+            "The master named in the invitation cannot be reached",
+            why: reasons.joined(separator: "; ").sanitized
+        )
     }
 }

@@ -16,6 +16,8 @@ struct Changed<Response: Payload> {
 /// Requests to the API of one cluster.
 package final class APIClient: Sendable {
     private struct State {
+        /// The masters' URLs: those of the settings, and then those that were learned.
+        var urls: [String]
         /// The index of the master that responded last, which is tried first.
         var preferred = 0
         /// The revision of the user's last change, which a master must reach before it responds.
@@ -34,6 +36,7 @@ package final class APIClient: Sendable {
     private let system: CommandEnvironment
     private let transport: any APITransport
     private let revisionCache: RevisionCache
+    private let knownMasters: KnownMasters?
     private let state: Mutex<State>
 
     /// Creates a client; `timeout` applies per master, and is extended for large requests.
@@ -50,7 +53,9 @@ package final class APIClient: Sendable {
         transport =
             settings.verbosity == .verbose ? TracingTransport(system: system) : system.transport
         revisionCache = RevisionCache(settings: settings, system: system)
-        state = Mutex(State(minimumRevision: revisionCache.recall()))
+        knownMasters = settings.learnsMasters ? KnownMasters(of: settings.cluster, in: system) : nil
+        let urls = settings.cluster.urls + (knownMasters?.recall() ?? [])
+        state = Mutex(State(urls: urls, minimumRevision: revisionCache.recall()))
     }
 
     /// Returns a new client for the same cluster, with another timeout.
@@ -174,7 +179,8 @@ package final class APIClient: Sendable {
             lastResponse = response
         }
         if let lastResponse { throw Failure(response: lastResponse) }
-        throw unreachable(reasons)
+        guard await findMoreMasters(until: deadline) else { throw unreachable(reasons) }
+        return try await stream(endpoint, until: deadline, receive: receive)
     }
 
     /// Sends a request to each master in turn until one responds, and throws unless it succeeds.
@@ -211,6 +217,7 @@ package final class APIClient: Sendable {
             }
             state.withLock { $0.preferred = index }
             recordTenantHeaders(in: response)
+            knownMasters?.learn(from: response)
             if (200..<300).contains(response.status) { return response }
             // A 400 for a GET can come only from the user's arguments, so it is a usage error.
             if endpoint.method == .get, response.status == 400 {
@@ -222,6 +229,9 @@ package final class APIClient: Sendable {
             lastResponse = response
         }
         if let lastResponse { throw Failure(response: lastResponse) }
+        if await findMoreMasters(until: deadline) {
+            return try await request(endpoint, headers: headers, until: deadline)
+        }
         guard wasInterrupted else { throw unreachable(reasons) }
         throw Failure(
             .unreachable,
@@ -229,6 +239,23 @@ package final class APIClient: Sendable {
             why: reasons.joined(separator: "; ").sanitized,
             next: "run the command again"
         )
+    }
+
+    /// Asks this host's node for the masters, and returns whether it named any that were unknown.
+    private func findMoreMasters(until deadline: Deadline?) async -> Bool {
+        guard let knownMasters, let node = knownMasters.localNode else { return false }
+        // If the node fails too, the caller reports why the masters did.
+        let response = await ifSuccessful {
+            let limit = min(timeout, deadline?.remaining ?? timeout)
+            return try await send(call(Endpoints.nodeStatus(), at: node, []) { _ in limit })
+        }
+        let named = response.map { knownMasters.learn(from: $0) } ?? []
+        return state.withLock { state in
+            let new = named.filter { !state.urls.contains($0) }
+            if !new.isEmpty { state.preferred = state.urls.count }
+            state.urls += new
+            return !new.isEmpty
+        }
     }
 
     private func recordTenantHeaders(in response: ClientResponse) {
@@ -255,8 +282,7 @@ package final class APIClient: Sendable {
 
     /// Returns the masters to try, starting with the one that responded last.
     private func candidates() -> [(Int, String)] {
-        let urls = Array(settings.cluster.urls.enumerated())
-        let first = state.withLock { $0.preferred }
+        let (urls, first) = state.withLock { (Array($0.urls.enumerated()), $0.preferred) }
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
 
@@ -272,6 +298,7 @@ package final class APIClient: Sendable {
             headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
         }
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
+        if knownMasters != nil { headers.append((Endpoints.mastersHeader, "?1")) }
         if settings.isTenantNamed { headers.append((Endpoints.onlyTenantHeader.name, "1")) }
         if let token = try settings.token.get() {
             headers.append(("Authorization", "Bearer \(token)"))

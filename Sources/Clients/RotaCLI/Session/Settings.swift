@@ -13,6 +13,8 @@ package struct Settings: Sendable {
 
     package let contextName: String?
     package let cluster: ClusterContext
+    /// Whether the masters are a context's, so that commands may also use its ``KnownMasters``.
+    let learnsMasters: Bool
     /// The API token, or a read error that fails only the commands that need a token.
     package let token: Result<String?, Failure>
     /// Whether the tenant comes from `--tenant`, and not from the environment or a context.
@@ -42,6 +44,7 @@ package struct Settings: Sendable {
         let file = try ContextFile.usable(in: system)
         let system = Self.system(system, for: invocation)
         (contextName, cluster) = try Self.cluster(invocation, file, system)
+        learnsMasters = contextName != nil && Self.masters(invocation, system) == nil
         token = Result { [cluster] () throws(Failure) in try Self.token(invocation, cluster, system)
         }
     }
@@ -49,6 +52,7 @@ package struct Settings: Sendable {
     /// Creates quiet settings for a command's internal requests to `cluster`.
     init(reaching cluster: ClusterContext, in system: CommandEnvironment) throws(Failure) {
         contextName = nil
+        learnsMasters = false
         self.cluster = cluster
         token = .success(
             try cluster.tokenFile.map { path throws(Failure) in try Self.token(in: path, system) }
@@ -105,11 +109,7 @@ package struct Settings: Sendable {
             }
             cluster = found
         }
-        // In `channel add`, the last --url is the channel's, and must never receive the token.
-        let masters = invocation.texts(GlobalOption.url).dropLast(
-            invocation.path == ["channel", "add"] ? 1 : 0
-        )
-        if let urls = masters.last ?? system.variable("ROTA_URL") {
+        if let urls = masters(invocation, system) {
             let given = try ClusterContext.urls(in: urls)
             // Never send a context's token to masters outside that context.
             if !Set(given).isSubset(of: cluster.urls) {
@@ -127,6 +127,13 @@ package struct Settings: Sendable {
             cluster.authority = try authority(in: path, system)
         }
         return (name, cluster)
+    }
+
+    /// The masters' URLs that a flag or a variable gives.
+    private static func masters(_ invocation: Invocation, _ system: CommandEnvironment) -> String? {
+        // In `channel add`, the last --url is the channel's, and must never receive the token.
+        invocation.texts(GlobalOption.url).dropLast(invocation.path == ["channel", "add"] ? 1 : 0)
+            .last ?? system.variable("ROTA_URL")
     }
 
     /// Reads the CA certificates in the PEM file at `path`.

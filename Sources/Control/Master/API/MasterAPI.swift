@@ -97,6 +97,7 @@ enum MasterAPI {
             return response
         }
         router.trustedProxies = master.api.trustedProxies
+        if master.settings.tls != nil { router.masters = { await master.masterAddresses() } }
         router.compatHandler = master.compat.respond
         router.tenancy = master.editor.tenancy
         router.missingTenant = { await master.operations.tenants.missingTenant($0) }

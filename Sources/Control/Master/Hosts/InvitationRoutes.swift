@@ -60,9 +60,12 @@ struct InvitationRoutes: RouteGroup {
         var view = InvitationView()
         view.text = invitation.text
         view.role = OpenEnum(invited)
+        // Clients before 0.4.0 cannot read an invitation that has several addresses.
+        let urls = await master.masterAddresses().map { "https://" + $0 }
+        let all = urls.count > 1 ? " --url " + urls.joined(separator: ",").shellQuoted : ""
         view.command =
             role == nil
-            ? "rota context add fleet --invitation \(text) --token-file -"
+            ? "rota context add fleet --invitation \(text)\(all) --token-file -"
             : "rota-\(roleName) join \(text)"
         if case .signed(let expiry)? = ticket?.kind { view.expires = expiry }
         if role == nil, let url = master.api.publicURL {

@@ -4,6 +4,9 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
+    /// In a request, asks any member to list the masters' addresses in the same response header.
+    package static let mastersHeader = "Rota-Masters"
+
     package static let authority = text(
         "/v1/cluster/authority",
         "Shows the CA certificate"
@@ -137,6 +140,7 @@ package struct AdmissionView: PayloadStruct {
     package var seenAt = ""
     package var scope: JoinScope?
     package var keepsLogsInStore = false
+    package var masters: [String] = []
 
     package static let table = FieldTable<Self>([
         .always("secrets", \.secrets, "The secrets that the cluster's members share."),
@@ -149,5 +153,6 @@ package struct AdmissionView: PayloadStruct {
         .always("seen_at", \.seenAt, "The address that the request came from.", as: "192.0.2.7"),
         .optional("scope", \.scope, "What the join token prescribes, if the host presented one."),
         .defaulted("logs_in_store", \.keepsLogsInStore, "Whether the store also holds the logs."),
+        .defaulted("masters", \.masters, "The masters' addresses.", as: ["192.0.2.1:8470"]),
     ])
 }
