@@ -11,6 +11,7 @@ extension NodeContext {
     /// Tells the dispatcher of each hold and release, until cancelled; it must begin as held.
     func followHold() async {
         var isCurrent = false
+        var logged: ClusterHold?
         await monitor.loop("cluster-hold", every: .zero) {
             // This node's copy of the job list may be older than a hold.
             if !isCurrent, let stored = try await store.object(ClusterHold.key) {
@@ -19,9 +20,10 @@ extension NodeContext {
             isCurrent = true
             let seen = await replica.position().revision
             let hold = try await replica.hold()
-            if let hold, await !dispatcher.isHeld {
+            if let hold, hold != logged {
                 log.warning("cluster.held", ["reason": hold.reason.sanitized])
             }
+            logged = hold
             if await dispatcher.isHeld != (hold != nil) {
                 await dispatcher.handle(.held(hold != nil))
             }

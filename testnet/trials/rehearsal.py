@@ -52,9 +52,8 @@ class Original:
         assert self.host.rota("job", "run", name, "--follow") == "ran"
         eventually(lambda: (ticks := self.ticks()) == list(range(ticks[0], ticks[-1] + 1)), 20, "each second has run once")
         assert "job/only-in-copy" not in self.host.rota("job", "list", "-o", "name")
-        assert {member["address"].rpartition(":")[2] for member in self.host.items("node", "list")} == {
-            str(self.host.port + offset) for offset in (2, 3)
-        }
+        ports = [int(member["gossip"].rpartition(":")[2]) for member in self.host.items("node", "list")]
+        assert sorted(ports) == [self.host.port + 2, self.host.port + 3], ports
         assert "all is well" in self.host.rota("status")
         assert not self.host.items("message", "list")
 
