@@ -152,8 +152,12 @@ import Vocabulary
     }
 
     @Test func `a store that went back is refused and nothing is changed`() async throws {
+        let tailer = StoreTailer(
+            store: WitnessedStore(store, witness: HistoryWitness()),
+            list: replica
+        )
         store.edit { $0.history.commitJobs(9) }
-        try await expectCaughtUp()
+        #expect(await tailer.catchUp() == .current(store.head))
         let have = store.head
         let before = try await replica.everything()
         for restored in [5, 9] {
@@ -164,6 +168,26 @@ import Vocabulary
             #expect(await tailer.catchUp() == .regressed(have: have, store: history.head))
             #expect(try await replica.everything() == before)
         }
+    }
+
+    @Test(arguments: [5, 9, 12])
+    func `a list that the store has never shown is dropped and read again`(
+        commits: Int
+    ) async throws {
+        let tailer = StoreTailer(
+            store: WitnessedStore(store, witness: HistoryWitness()),
+            list: replica
+        )
+        var foreign = History()
+        foreign.commit([(History.key("only-in-copy"), "job")])
+        foreign.commitJobs(8)
+        _ = try await replica.apply(foreign.batches)
+        let cursor = ChangeFeed(replica).cursor(since: foreign.head.revision)
+        _ = try await cursor.next(timeout: .zero)
+        store.edit { $0.history.commitJobs(commits) }
+        #expect(await tailer.catchUp() == .current(store.head))
+        #expect(try await replica.everything() == store.state.withLock { $0.history.records })
+        await #expect(throws: FeedError.self) { try await cursor.next(timeout: .zero) }
     }
 
     @Test func `a new epoch that does not join this copy is taken from a snapshot`() async throws {

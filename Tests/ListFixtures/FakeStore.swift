@@ -43,6 +43,12 @@ package final class FakeStore: LeaseStore {
         try read("object \(key.name)") { $0.history.objects[key] }
     }
 
+    package func identify() throws(StoreError) -> StoreIdentity {
+        try read("identify") {
+            StoreIdentity(id: "fake", schema: 1, head: $0.history.head, writes: 0, clock: nil)
+        }
+    }
+
     package func pulse() throws(StoreError) -> StorePulse {
         try read("pulse") { StorePulse(head: $0.history.head, triggers: 0, kills: 0) }
     }
@@ -73,7 +79,6 @@ package final class FakeStore: LeaseStore {
 extension FakeStore {
     private var nothing: StoreError { .unavailable("this store only has a list") }
 
-    package func identify() throws(StoreError) -> StoreIdentity { throw nothing }
     package func restore(past: [RunEvent]) throws(StoreError) { throw nothing }
     package func acceptHistory(beyond: UInt32) throws(StoreError) -> StoreIdentity { throw nothing }
     package func openSession(_: NodeIdentity, term: Duration) throws(StoreError) -> SessionID {

@@ -33,18 +33,27 @@ package struct History {
         _ edits: [(key: ObjectKey, text: String?)],
         epoch: UInt32 = 1
     ) -> ChangeBatch {
+        commit(bodies: edits.map { ($0.key, $0.text.map(Self.body)) }, epoch: epoch)
+    }
+
+    /// The same for objects that are not jobs.
+    @discardableResult
+    package mutating func commit(
+        bodies edits: [(key: ObjectKey, body: [UInt8]?)],
+        epoch: UInt32 = 1
+    ) -> ChangeBatch {
         commits += 1
         let revision = Revision(epoch: epoch, sequence: head.revision.sequence + 1)
         let now = Instant(unixMilliseconds: 1_800_000_000_000 + commits)
         let records = edits.map { edit in
             let old = objects[edit.key]
-            let body = edit.text.map { Self.body($0) } ?? []
+            let body = edit.body ?? []
             return ObjectRecord(
                 key: edit.key,
                 uid: old?.uid ?? UID("uid-of-\(edit.key.name)"),
                 version: Version((old?.version.rawValue ?? 0) + 1),
                 revision: revision,
-                isDeleted: edit.text == nil,
+                isDeleted: edit.body == nil,
                 body: body,
                 digest: ChainDigest.digest(ofBody: body),
                 createdAt: old?.createdAt ?? now,

@@ -1,5 +1,6 @@
 """A working cluster of the last release's real programs is upgraded member by member, as the manual says, and no work suffers."""
 
+import contextlib
 import os
 import re
 import signal
@@ -14,7 +15,10 @@ import pytest
 import swift_tests
 from cluster import PROGRAMS, Cluster, eventually
 from deployment import deployment
+from fleet import empty_fleet
 from last_release import RELEASED_PROGRAMS, SOURCE, VERSION
+from rehearsal import Original, edit_more_than_the_original
+from store_copies import copy_store
 
 NODES = ["n1", "n2", "n3"]
 ORDERS = {"sqlite": [*NODES, "m1", "m2"], "postgres": ["m1", "m2", *NODES], "etcd": ["n1", "m2", "n2", "m1", "n3"]}
@@ -102,3 +106,22 @@ def test_a_live_cluster(store: str) -> None:
 def test_crashes_and_chains_in_a_mixed_cluster(subtests: pytest.Subtests, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("ROTA_OTHER_BUILD", str(RELEASED_PROGRAMS))
     swift_tests.run("UpgradeTests", "ClusterTests", ["UpgradeTests.swift"], subtests)
+
+
+@pytest.mark.parametrize("older", ["original", "copy"])
+def test_a_copy_of_the_store_leaves_the_original_alone(older: str) -> None:
+    """One of the two clusters still has the last release."""
+    with contextlib.ExitStack() as servers, empty_fleet("postgres") as fleet:
+        first, spare = fleet.host("first"), fleet.host("spare")
+        old = first if older == "original" else spare
+        old.environment["PATH"] = old.environment["PATH"].replace(str(PROGRAMS), str(RELEASED_PROGRAMS))
+        first.run("rota-master", "init", "--store", fleet.store, *first.options)
+        first.start("master", "node")
+        original = Original(fleet, first)
+        spare.run("rota-master", "recover", original.recovery, "--store", copy_store(fleet, "dump", servers), *spare.options)
+        spare.start("master", "node")
+        edit_more_than_the_original(spare)
+        new = spare if old is first else first
+        eventually(lambda: "gossip.other-store" in (new.home / "node.log").read_text(), what="the two have met")
+        original.await_ticks(12)
+        original.check_is_undisturbed()

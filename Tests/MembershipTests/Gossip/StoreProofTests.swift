@@ -1,0 +1,99 @@
+import JobList
+import ListFixtures
+import LockLease
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import Gossip
+@testable import Membership
+@testable import Sealing
+
+@Suite struct StoreProofTests {
+    private let folder: ListFolder
+    private let replica: Replica
+    private let store = FakeStore()
+    private let proof: StoreProof
+    /// The history when both members had registered once, as a copy of the store has it.
+    private var copied = History()
+
+    init() async throws {
+        folder = try ListFolder()
+        replica = try Replica(ReplicaSettings(path: folder.database))
+        proof = StoreProof(store: store, replica: replica)
+        for name in ["me", "peer"] { Self.register(name, in: &copied) }
+        store.edit { [copied] in $0.history = copied }
+        _ = try await replica.apply(copied.batches)
+    }
+
+    private static func register(_ name: String, in history: inout History) {
+        let document = MemberDocument(
+            role: .node,
+            gossip: "\(name):1",
+            identity: Identity.random().publicKey,
+            cluster: "c"
+        )
+        history.commit(bodies: [(MemberDocument.key(of: NodeName(name)), document.body)])
+    }
+
+    private func register(_ name: String) -> Position {
+        store.edit { Self.register(name, in: &$0.history) }
+        if name == "me" { proof.registeredAt = store.head.revision }
+        return store.head
+    }
+
+    private func verdict(
+        _ position: Position,
+        of name: String = "peer",
+        from address: String = "peer:1",
+        at own: String = "me:1"
+    ) async throws -> StoreProof.Verdict {
+        let peer = PeerEvidence(address: address, name: NodeName(name), position: position)
+        return try await proof.verdict(on: peer, at: own)
+    }
+
+    @Test func `a peer is believed once it has read this process's registration`() async throws {
+        let registered = register("me")
+        #expect(try await verdict(copied.head) == .unproven)
+        #expect(try await verdict(registered) == .sameStore)
+        store.edit { $0.history.commitJobs(3) }
+        #expect(try await verdict(registered) == .sameStore)
+        #expect(try await verdict(store.head) == .sameStore)
+    }
+
+    @Test func `a newcomer without a list is believed at the address that it has registered`()
+        async throws
+    {
+        _ = (register("me"), register("new"))
+        #expect(try await verdict(.start, of: "new", from: "new:1") == .sameStore)
+        #expect(try await verdict(.start, of: "new", from: "clone:1") == .unproven)
+        #expect(try await verdict(.start) == .unproven)
+    }
+
+    @Test(arguments: [0, 1, 5])
+    func `a member of a copy is refused, however far this store has come`(commits: Int) async throws
+    {
+        _ = register("me")
+        var copy = store.state.withLock { $0.history }
+        Self.register("peer", in: &copy)
+        store.edit { $0.history.commitJobs(commits) }
+        #expect(try await verdict(copy.head) == .otherStore)
+    }
+
+    @Test func `in an outage, the replica still proves a peer that has restarted`() async throws {
+        let registered = register("me")
+        store.edit { $0.history.commitJobs(2) }
+        _ = try await replica.apply(store.state.withLock { $0.history.batches })
+        store.edit { $0.failure = .unavailable("down") }
+        #expect(try await verdict(registered) == .sameStore)
+    }
+
+    @Test func `a process that cannot register believes known addresses, unless its own is new`()
+        async throws
+    {
+        store.edit { $0.failure = .unavailable("down") }
+        #expect(try await verdict(copied.head) == .sameStore)
+        #expect(try await verdict(copied.head, from: "clone:1") == .unproven)
+        #expect(try await verdict(copied.head, at: "clone:1") == .unproven)
+    }
+}
