@@ -22,6 +22,8 @@ declare namespace API {
     keys: string;
     /** The store's address. */
     store: string;
+    /** The files that the store's address names, by their options, in Base64. */
+    store_files?: Record<string, string>;
     /** The certificates to trust, in PEM. */
     authority: string;
     /** The CA's private key, in PEM; null for a node. */
@@ -123,7 +125,7 @@ declare namespace API {
   }
   interface Attention {
     /** The category of the problem. */
-    kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore' | 'sealed' | 'waiting' | 'approval' | 'worker' | 'store' | 'timers';
+    kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore' | 'sealed' | 'waiting' | 'approval' | 'worker' | 'store' | 'timers' | 'hold';
     /** The affected job; empty if the problem is not about a job. */
     job: string;
     /** A description of the problem. */
@@ -151,7 +153,7 @@ declare namespace API {
     /** The id of the incident that tracks this problem. */
     incident?: string;
     /** The kinds of all incidents grouped into this problem; the first is the kind of the one in the field `incident`. */
-    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead'>;
+    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead' | 'hold'>;
     /** The acknowledgement or silence that covers the problem. */
     silence?: Silence;
     /** Whether the problem is flapping. */
@@ -177,7 +179,7 @@ declare namespace API {
     /** An opaque key that problems with the same cause share; only in `/v1/attention`. */
     cause_key?: string;
     /** The kind of the incident that has caused this one, if known. */
-    cause?: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
+    cause?: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead' | 'hold';
   }
   interface AttentionList {
     /** The problems; those of nodes and masters come first, and failed jobs last. */
@@ -807,6 +809,12 @@ declare namespace API {
     /** The message in `reason` as a machine-readable reason code with values, if available. */
     reason_coded?: Reason;
   }
+  interface Hold {
+    /** Whether the cluster is on hold. */
+    held: boolean;
+    /** The job list revision that includes this change. */
+    rev: string;
+  }
   interface Hook {
     /** How the webhook request was handled: `accepted` starts the job, `repeated` is a duplicate, and `ignored` was filtered out. */
     result: 'accepted' | 'repeated' | 'ignored';
@@ -827,7 +835,7 @@ declare namespace API {
     /** The tenant that it belongs to. */
     tenant: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead' | 'hold';
     /** The affected job, app, channel or member. */
     subject: string;
     /** When it began. */
@@ -1382,7 +1390,7 @@ declare namespace API {
     /** The incident's id. */
     incident: string;
     /** The kind of incident. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'leftovers' | 'unsent-mail' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore' | 'decided-ahead' | 'hold';
     /** The affected job or member. */
     subject: string;
     /** Whether the message reports that the incident has ended. */

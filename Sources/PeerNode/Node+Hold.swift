@@ -13,10 +13,7 @@ extension NodeContext {
         var isCurrent = false
         var logged: ClusterHold?
         await monitor.loop("cluster-hold", every: .zero) {
-            // This node's copy of the job list may be older than a hold.
-            if !isCurrent, let stored = try await store.object(ClusterHold.key) {
-                try await operations.editor.catchUp(to: stored.revision)
-            }
+            if !isCurrent { try await catchUpWithHold() }
             isCurrent = true
             let seen = await replica.position().revision
             let hold = try await replica.hold()
@@ -29,6 +26,18 @@ extension NodeContext {
             }
             try await waitForKeyringChange(after: seen)
         }
+    }
+
+    /// Ensures that the replica and the dispatcher know of a hold that the store has now.
+    ///
+    /// The replica may be older than the hold. After a restore it may also be newer, and of a history
+    /// that the store no longer has.
+    func catchUpWithHold() async throws(StoreError) {
+        guard try await store.object(ClusterHold.key)?.isDeleted == false else { return }
+        guard case .current = await tailer.catchUp() else {
+            throw .unavailable("the cluster is on hold, and the job list could not be updated")
+        }
+        await dispatcher.handle(.held(true))
     }
 
     /// Returns at the next change that may be a hold's, or after three seconds.

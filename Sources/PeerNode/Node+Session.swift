@@ -14,7 +14,8 @@ extension NodeContext {
             if let resumed = former?.resumable {
                 group.addTask { await forgottenRuns.close(of: resumed) }
             }
-            await sessions.run(after: former)
+            // Accepting a restored store ends all sessions, and may have put the cluster on hold.
+            await sessions.run(after: former, beforeOpening: catchUpWithHold)
             group.cancelAll()
         }
     }

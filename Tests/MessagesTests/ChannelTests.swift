@@ -142,6 +142,11 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         )
     }
 
+    @Test(arguments: ["https://u:p@hunter/2@host/x", "https://u:123/hunter@host/x"])
+    func `show no host that might be a piece of a password`(_ url: String) {
+        #expect(channel(.webhook, ["url": .string(url)]).masked.url == "https://***/***")
+    }
+
     @Test(arguments: [Markup.plain, .markdown, .slack, .telegram])
     func `cut the output first, and never the link`(_ markup: Markup) {
         var document = MessageDocument(title: "FAILED backup", text: "disk full")

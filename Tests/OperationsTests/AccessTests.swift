@@ -44,6 +44,7 @@ import Vocabulary
                 as: caller
             )
         case .drainNode: _ = try await operations.drains.drain(NodeName("n1"), as: caller)
+        case .holdCluster: _ = try await operations.holds.set(reason: "a test", as: caller)
         case .editJob: _ = try await operations.jobs.add("b", spec, as: caller)
         case .editCalendar:
             _ = try await operations.calendars.put("c", [:], expecting: .absent, as: caller)

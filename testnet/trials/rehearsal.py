@@ -75,7 +75,8 @@ class Original:
     def clone_host(self, stack: contextlib.ExitStack) -> Host:
         """A host with the same names, keys and data, at other ports and on a snapshot of the store."""
         host, url = self.fleet.host("clone"), copy_store(self.fleet, "snapshot", stack, is_snapshot=True)
-        # The members have seen more than the snapshot holds.
+        # The members have seen more than the snapshot holds, and their lists are at a later revision than the hold will be.
+        edit_more_than_the_original(self.host, "after-the-snapshot")
         self.await_ticks(4)
         ignored = shutil.ignore_patterns("runner", "*.log", "*.new", "*-shm")
         shutil.copytree(self.host.home, host.home, ignore=ignored, dirs_exist_ok=True)
@@ -89,6 +90,6 @@ class Original:
         return host
 
 
-def edit_more_than_the_original(copy: Host) -> None:
+def edit_more_than_the_original(copy: Host, name: str = "only-in-copy") -> None:
     for number in range(20):
-        apply(copy, {"name": "only-in-copy", "spec": {"shell": f"echo {number}"}})
+        apply(copy, {"name": name, "spec": {"shell": f"echo {number}"}})

@@ -146,7 +146,7 @@ struct HostInstaller {
         _ step: ServiceStep,
         _ request: Value,
         onStoreAt url: String,
-        offeredFiles: [String: String] = [:]
+        offeredFiles: [String: String]? = nil
     ) async throws -> (url: String, result: Value) {
         let folder = plan.layout.settingsFolder
         return try await StoreFiles(keeping: url, in: folder, for: user, offered: offeredFiles)

@@ -146,7 +146,7 @@ package enum JoinCommand {
             step,
             request,
             onStoreAt: given,
-            offeredFiles: secrets.storeFiles
+            offeredFiles: host.givenStore == nil ? secrets.storeFiles : nil
         )
         // A member gets new keys from the store, so its key file can stay as it is.
         let ring = found["removed"] == true ? offered : installed?.ring ?? offered

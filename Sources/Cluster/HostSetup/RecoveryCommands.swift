@@ -192,13 +192,17 @@ package enum RecoveryCommands {
         host.plan.keepsLogsInStore = file.keepsLogsInStore
         try host.runInstaller()
         var request: Value = ["master": .string(host.plan.masterURL), "hold": .bool(holds)]
+        // The URL of a copy usually names the same files as the original's, which this host lacks.
+        let offered = file.storeFiles.merging(try host.givenStore.map(StoreFiles.contents) ?? [:]) {
+            $1
+        }
         let bare = modified(file) { $0.storeFiles = [:] }
         request = request.with(["file": .string(String(decoding: bare.bytes, as: UTF8.self))])
         let (url, found) = try await host.run(
             step(makeAdmin),
             request,
             onStoreAt: given,
-            offeredFiles: file.storeFiles
+            offeredFiles: offered
         )
         print("✓ recovered the cluster's keys from the store")
         try host.makeFolders()

@@ -31,15 +31,16 @@ package struct StoreFiles: Sendable {
     /// Copies the files that `url` names into `folder`, for `user`.
     ///
     /// A file that the members can read where it is stays there, so that its renewal takes effect.
-    /// One that this host lacks is taken from `offered`, the ``contents(namedIn:)`` of another host.
+    /// If `url` comes from another host, the others are taken only from `offered`, its
+    /// ``contents(namedIn:)``: that host must not choose which files root reads here.
     package init(
         keeping url: String,
         in folder: String,
         for user: HostUser,
-        offered: [String: String] = [:]
+        offered: [String: String]? = nil
     ) throws {
         let setting = try StoreSetting(url)
-        let contents = try Self.contents(namedIn: url).merging(offered) { own, _ in own }
+        let contents = try offered ?? Self.contents(namedIn: url)
         let hidden = Self.temporary + (user.userID == HostUser.ownID ? [] : Self.homes)
         var paths: [String: String] = [:]
         for (option, path) in setting.files {

@@ -135,6 +135,11 @@ package struct RunMessages: Sendable {
                 return await host.wakeNotifier()
             }
             try await log.admit([message])
+            while try await host.replica.hold() != nil {
+                guard await Task.pause(for: .seconds(1)) else {
+                    return await record(Attempt(.refused, "the cluster is on hold"), of: message)
+                }
+            }
             // The host's mailer has a queue of its own.
             attempt = await host.deliver(Delivery(message, by: .sendmail))
         } catch {

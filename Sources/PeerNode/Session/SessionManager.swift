@@ -37,6 +37,11 @@ actor SessionManager: EventLoopActor {
     /// The store calls that the machine has requested and `run` has yet to start.
     private let work = Mailbox<SessionMachine.Action>()
 
+    /// What must have succeeded each time before a session is opened.
+    private var beforeOpening: Preparation = {}
+
+    typealias Preparation = @Sendable () async throws(StoreError) -> Void
+
     init(
         loop: EventLoop,
         store: any LeaseStore,
@@ -54,7 +59,8 @@ actor SessionManager: EventLoopActor {
     }
 
     /// Opens a session, or resumes `former`, and renews it until the surrounding task is cancelled.
-    func run(after former: FormerSessions?) async {
+    func run(after former: FormerSessions?, beforeOpening: @escaping Preparation) async {
+        self.beforeOpening = beforeOpening
         machine = SessionMachine(
             settings: machine.settings,
             succeeding: former?.ids ?? [],
@@ -140,6 +146,7 @@ actor SessionManager: EventLoopActor {
         do throws(StoreError) {
             switch work {
             case .open:
+                try await beforeOpening()
                 let session = try await store.openSession(identity, term: machine.settings.term)
                 handle(.opened(session, sentAt: sentAt))
             case .resume(let session):

@@ -16,9 +16,14 @@ extension HostUser {
     package func withFileRights(_ work: () throws(SystemError) -> Void) throws(SystemError) {
         let own = (user: geteuid(), group: getegid())
         guard userID != own.user else { return try work() }
+        var ownGroups = [gid_t](repeating: 0, count: Int(max(0, getgroups(0, nil))))
+        guard unsafe getgroups(Int32(ownGroups.count), &ownGroups) >= 0,
+            unsafe clinux_use_groups(groups, groups.count)
+        else { throw SystemError(code: errno, while: "take on the groups of the user \(name)") }
         defer {
             precondition(
-                clinux_use_files_as(own.user, own.group),
+                unsafe clinux_use_files_as(own.user, own.group)
+                    && clinux_use_groups(ownGroups, ownGroups.count),
                 "cannot switch the file system user back from \(name)"
             )
         }
@@ -28,7 +33,7 @@ extension HostUser {
         try work()
     }
 
-    /// Whether this user, without its further groups, can open the file at `path`.
+    /// Whether this user can open the file at `path`.
     package func canRead(_ path: String) -> Bool {
         ifSuccessful {
             try withFileRights { () throws(SystemError) in

@@ -14,25 +14,26 @@ import Vocabulary
     private let replica: Replica
     private let store = FakeStore()
     private let proof: StoreProof
-    /// The history when both members had registered once, as a copy of the store has it.
+    /// The history when all members had registered once, as a copy of the store has it.
     private var copied = History()
 
     init() async throws {
         folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database))
         proof = StoreProof(store: store, replica: replica)
-        for name in ["me", "peer"] { Self.register(name, in: &copied) }
+        for name in ["me", "peer", "old"] { Self.register(name, in: &copied) }
         store.edit { [copied] in $0.history = copied }
         _ = try await replica.apply(copied.batches)
     }
 
     private static func register(_ name: String, in history: inout History) {
-        let document = MemberDocument(
+        var document = MemberDocument(
             role: .node,
             gossip: "\(name):1",
             identity: Identity.random().publicKey,
             cluster: "c"
         )
+        document.checksStores = name != "old"
         history.commit(bodies: [(MemberDocument.key(of: NodeName(name)), document.body)])
     }
 
@@ -95,5 +96,7 @@ import Vocabulary
         #expect(try await verdict(copied.head) == .sameStore)
         #expect(try await verdict(copied.head, from: "clone:1") == .unproven)
         #expect(try await verdict(copied.head, at: "clone:1") == .unproven)
+        // This process may be a copy whose store was deleted, and an earlier release would believe it.
+        #expect(try await verdict(copied.head, of: "old", from: "old:1") == .unproven)
     }
 }

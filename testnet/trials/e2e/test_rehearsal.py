@@ -43,14 +43,19 @@ def test_each_kind_of_restore_leaves_the_original_alone(store: str) -> None:
         assert "list.stale" not in (original.host.home / "node.log").read_text()
 
 
-def test_a_hold_stops_all_tenants_and_misfire_decides_afterwards() -> None:
-    with Cluster(nodes=2) as cluster:
+def test_a_hold_stops_all_tenants_and_misfire_decides_afterwards(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = Cluster(nodes=2)
+    monkeypatch.setenv("PATH", str(cluster.folder), prepend=":")
+    with cluster:
         providers, folder = Providers(), cluster.folder
+        (folder / "sendmail").write_text(f"#!/bin/sh\ncat >>{folder}/spool\n")
+        (folder / "sendmail").chmod(0o755)
         cluster.rota("channel", "add", "ops", "--type", "webhook", "--url", f"{providers.url}/ops", "--yes")
         every_second = {"schedule": "* * * * * *", "overlap": "allow"}
         cluster.add({"all": every_second | {"misfire": "all(1000)", "shell": f"date +%s -d $ROTA_SCHEDULED_AT >>{folder}/all"}})
         cluster.add({"other": every_second | {"shell": f"date +%s >>{folder}/other"}}, tenant="shop")
-        cluster.add({"fails": {"shell": f"echo began >{folder}/began; until [ -e {folder}/go ]; do sleep 0.1; done; exit 1"}})
+        fails = f"echo began | tee {folder}/began; until [ -e {folder}/go ]; do sleep 0.1; done; exit 1"
+        cluster.add({"fails": {"shell": fails, "mailto": "root", "route": "node=n1"}})
         cluster.add({"once": {"shell": f"echo ran >>{folder}/once"}})
         cluster.rota("job", "run", "fails")
         eventually(lambda: lines(folder / "began") and lines(folder / "all") and lines(folder / "other"))
@@ -71,14 +76,16 @@ def test_a_hold_stops_all_tenants_and_misfire_decides_afterwards() -> None:
         assert "hold to be released: new <disks>" in " ".join(cluster.rota("why", "once", codes=ANY_EXIT).split())
         eventually(lambda: time.time() > int(before[0][-1]) + 12, what="twelve scheduled times have passed")
         assert (lines(folder / "all"), lines(folder / "other"), lines(folder / "once")) == (*before, [])
-        assert not providers.calls["ops"]
+        assert not providers.calls["ops"] and not lines(folder / "spool")
 
         cluster.rota("cluster", "release")
         cluster.rota("cluster", "release")
         eventually(lambda: lines(folder / "once") == ["ran"] and len(lines(folder / "other")) > len(before[1]))
-        eventually(lambda: len(times := sorted(map(int, lines(folder / "all")))) > len(before[0]) + 12 and times == list(range(times[0], times[-1] + 1)))
+        eventually(lambda: len(lines(folder / "all")) > len(before[0]) + 12 and "began" in lines(folder / "spool"))
+        eventually(lambda: (times := sorted(map(int, lines(folder / "all")))) == list(range(times[0], times[-1] + 1)))
         eventually(lambda: any("fails" in call.text for call in providers.calls["ops"]), what="the failure is reported after all")
-        assert [entry["action"] for entry in cluster.all("audit", tenant="*") if "cluster." in entry["action"]] == ["cluster.release", "cluster.hold"]
+        actions = [entry["action"] for entry in cluster.all("audit", tenant="*") if "cluster." in entry["action"]]
+        assert actions == ["cluster.release", "cluster.hold"]
 
 
 def test_a_list_from_elsewhere_is_dropped_and_read_again() -> None:

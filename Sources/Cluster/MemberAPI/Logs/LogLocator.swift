@@ -142,7 +142,10 @@ struct LogLocator {
             // Never call a removed host: that would send the current member token to its new owner.
             let record = try await proxy.store.object(MemberDocument.key(of: run.node))
             guard MemberRemoval(record) == nil else { return nil }
-            let session = try await proxy.store.sessions().last { $0.node.name == run.node }
+            // A copy of a store lists the sessions of the original's nodes, until they have expired.
+            let session = try await proxy.store.sessions().last {
+                $0.node.name == run.node && $0.isLive
+            }
             return known?.httpAddress ?? session?.node.address
         }
         guard let address else {

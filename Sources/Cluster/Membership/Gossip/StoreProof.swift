@@ -49,12 +49,15 @@ package final class StoreProof: Sendable {
     ///
     /// A peer is of the same store if all its commits are in this store, and it has either read
     /// this process's registration or registered after it. A process that could not register, as
-    /// during an outage, has nothing recent to compare. It accepts only registered addresses, and
-    /// none at all if its own address is new, since it may then be running on a cloned host.
+    /// during an outage, has nothing recent to compare. It accepts only the registered addresses of
+    /// members that will judge it in turn. It accepts none if its own address is new, since it may
+    /// then be running on a cloned host.
     func verdict(on peer: PeerEvidence, at ownAddress: String) async throws -> Verdict {
         guard let registeredAt else {
-            let known = try await registeredAddresses()
-            return known.isSuperset(of: [ownAddress, peer.address]) ? .sameStore : .unproven
+            let known = try await registrations()
+            let isKnown = known.contains { $0.gossip == ownAddress }
+            let judgesToo = known.contains { $0.gossip == peer.address && $0.checksStores }
+            return isKnown && judgesToo ? .sameStore : .unproven
         }
         guard let isInHistory = try await history(includes: peer.position) else { return .unproven }
         guard isInHistory else { return .otherStore }
@@ -89,8 +92,8 @@ package final class StoreProof: Sendable {
         return record.revision > revision && MemberDocument(record.body)?.gossip == peer.address
     }
 
-    private func registeredAddresses() async throws -> Set<String> {
-        var found: Set<String> = []
+    private func registrations() async throws -> [MemberDocument] {
+        var found: [MemberDocument] = []
         var last: ObjectKey?
         repeat {
             let page = try await replica.records(
@@ -99,7 +102,7 @@ package final class StoreProof: Sendable {
                 after: last,
                 limit: Self.memberPage
             )
-            found.formUnion(page.compactMap { MemberDocument($0.body)?.gossip })
+            found += page.compactMap { MemberDocument($0.body) }
             last = page.last?.key
         } while last != nil
         return found

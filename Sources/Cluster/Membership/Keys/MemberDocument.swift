@@ -15,6 +15,8 @@ package struct MemberDocument: Equatable, Sendable {
     package var cluster: String
     /// Whether masters delete the registration once the node is gone.
     package var isEphemeral = false
+    /// Whether the member refuses those of another store, as it does from release 0.5.0 on.
+    package var checksStores = true
 
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .member, name: name.text)
@@ -26,6 +28,7 @@ package struct MemberDocument: Equatable, Sendable {
             "identity": .string(identity.base64), "cluster": .string(cluster),
         ]
         if isEphemeral { fields["ephemeral"] = true }
+        if checksStores { fields["checks_stores"] = true }
         return JSON.bytes(.object(fields))
     }
 }
@@ -41,5 +44,6 @@ extension MemberDocument {
         else { return nil }
         self.init(role: role, gossip: gossip, identity: identity, cluster: cluster)
         isEphemeral = value["ephemeral"] == true
+        checksStores = value["checks_stores"] == true
     }
 }

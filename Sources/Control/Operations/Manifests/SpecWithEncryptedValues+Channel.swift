@@ -40,7 +40,8 @@ extension SpecWithEncryptedValues {
                 hidden[name] = .string(text)
                 isChanged = isChanged || hidden[name] != old?[name]
                 hasPlainValue = true
-                let shown = Channel.encryptedPrefix + (isURL ? Channel.origin(of: text) : "hidden")
+                let shown =
+                    Channel.encryptedPrefix + (isURL ? Channel.shownOrigin(of: text) : "hidden")
                 spec = spec.with([name: .string(shown)])
             }
         }

@@ -20,7 +20,7 @@ extension Channel {
     private var maskedURL: String {
         // The URL may come from any stored secret, so even its host must be hidden.
         if isURLSecretReference { return Self.mask }
-        return hasSecretURL ? "\(Self.origin(of: url))/\(Self.mask)" : url
+        return hasSecretURL ? "\(Self.shownOrigin(of: url))/\(Self.mask)" : url
     }
 
     /// Masks any secrets echoed in `text`, which comes from a provider or libcurl.
@@ -32,7 +32,7 @@ extension Channel {
     }
 
     private var secretURLParts: [String] {
-        let origin = Self.origin(of: url)
+        let origin = Self.shownOrigin(of: url)
         let parts = url.split { "/?&=:@".contains($0) }.map(String.init)
         let long = parts.filter { $0.count >= Self.shortestURLPart }
         if isURLSecretReference { return [url, origin] + long }

@@ -105,6 +105,12 @@ package struct Channel: Equatable, Sendable {
         parts(of: url).map { "\($0.scheme)://\($0.hosts)" } ?? ""
     }
 
+    /// The ``origin(of:)`` for display, without a host that might be a piece of a password.
+    package static func shownOrigin(of url: String) -> String {
+        guard let parts = parts(of: url), parts.isAmbiguous else { return origin(of: url) }
+        return "\(parts.scheme)://***"
+    }
+
     /// `url` as it is given to libcurl, which would take parts of a password for the host.
     package static func escaped(_ url: String) -> String {
         parts(of: url).flatMap { $0.password == nil ? nil : $0.escaped } ?? url

@@ -139,7 +139,7 @@ extension Sender {
                     )
                 )
             } catch {
-                let origin = Channel.origin(of: call.url)
+                let origin = Channel.shownOrigin(of: call.url)
                 return .failure(HTTPClientError(error.kind, url: origin, proxy: error.proxy))
             }
         }

@@ -59,6 +59,11 @@ static inline bool clinux_use_files_as(uid_t user, gid_t group) {
   return (gid_t)syscall(SYS_setfsgid, -1) == group && (uid_t)syscall(SYS_setfsuid, -1) == user;
 }
 
+/// `setgroups(2)` for this thread only; the C library's function changes all threads.
+static inline bool clinux_use_groups(const gid_t *groups, size_t count) {
+  return syscall(SYS_setgroups, count, groups) == 0;
+}
+
 /// `accept4(2)` needs `_GNU_SOURCE`. The descriptor must not be inherited even for an instant.
 static inline int clinux_accept(int descriptor) {
   return (int)syscall(SYS_accept4, descriptor, NULL, NULL, O_NONBLOCK | O_CLOEXEC);
