@@ -29,7 +29,8 @@ package enum StoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .incompatible(
                     """
-                    store: "\(text.withoutCredentials)" does not contain an absolute file path. Use a URL such as \
+                    store: "\(text.withoutCredentials)" does not contain an absolute file path. \
+                    Use a URL such as \
                     sqlite:///var/lib/rota/store.db
                     """
                 )

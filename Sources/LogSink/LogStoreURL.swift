@@ -39,7 +39,8 @@ package enum LogStoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .misconfigured(
                     """
-                    log: "\(text.withoutCredentials)" does not contain an absolute file path. Use a URL such as \
+                    log: "\(text.withoutCredentials)" does not contain an absolute file path. \
+                    Use a URL such as \
                     sqlite:///var/lib/rota/logs.db
                     """
                 )

@@ -30,8 +30,8 @@ extension NodeContext {
 
     /// Ensures that the replica and the dispatcher know of a hold that the store has now.
     ///
-    /// The replica may be older than the hold. After a restore it may also be newer, and of a history
-    /// that the store no longer has.
+    /// The replica may be older than the hold. After a restore it may also be newer, and of a
+    /// history that the store no longer has.
     func catchUpWithHold() async throws(StoreError) {
         guard try await store.object(ClusterHold.key)?.isDeleted == false else { return }
         guard case .current = await tailer.catchUp() else {

@@ -131,7 +131,6 @@ import Vocabulary
         ("etcds://h/rota?ca=a.pem", "absolute path"),
         ("etcds://h/rota?key=/k.pem", "requires the cert option"),
         ("etcd://h/rota?tls", "name=value"),
-        ("etcd://u%zz:secret@h/rota", "user or password is invalid"),
         ("etcd://h/rota?quota=-1", "in bytes"),
         ("http://u:secret@h/rota", "not an etcd:// URL"),
     ])

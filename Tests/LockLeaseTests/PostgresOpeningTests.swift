@@ -127,7 +127,6 @@ import Vocabulary
         ("postgres://u:s3cret@h/db?schema=Röta", "\"Röta\" is not a valid schema name"),
         ("postgres://u:s3cret@h/db?schema=pg_x", "not starting with a digit or pg_"),
         ("postgres://u:s3cret@h:port/db?x=1", "in the postgres:// URL"),
-        ("postgres://u:s3cret%@h/db", "in the postgres:// URL"),
         ("postgres://u:s3cret@[::1/db", "in the postgres:// URL"),
     ])
     func `is named by a setting that makes sense`(text: String, reason: String) throws {

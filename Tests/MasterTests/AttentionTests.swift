@@ -59,7 +59,7 @@ struct `What a master says needs somebody` {
     @Test func `is a job that no node may run, as soon as it is due`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         let cellar: Value = ["tags": ["room": "cellar"]]
         let spec: Value = ["shell": "true", "schedule": "@every 1s", "where": cellar]
         try await yard.make("lonely", spec)
@@ -85,7 +85,7 @@ struct `What a master says needs somebody` {
     @Test func `is a run that keeps its job from starting again`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         let runs = try await TestRuns(yard)
         let spec: Value = ["shell": "sleep 900", "schedule": "@every 100ms"]
@@ -109,7 +109,7 @@ struct `What a master says needs somebody` {
     @Test func `is a host whose disk is full`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         await node.gossip.setFlags(.diskFull)
         try await requireEventually {
             let cluster = try await yard.ask("GET", "/v1/cluster").document
@@ -124,7 +124,7 @@ struct `What a master says needs somebody` {
     @Test func `is a host that lacks a job's time zone`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         try await yard.make(
             "west",
             ["shell": "true", "schedule": "@every 1s", "time_zone": "America/Los_Angeles"]

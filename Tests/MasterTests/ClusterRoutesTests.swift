@@ -22,7 +22,7 @@ struct `Members as a master tells of them` {
         let (sound, ill) = (try await yard.open("n1"), try await yard.open("n2"))
         // Its disk has failed: it will never have what the list gets from now on.
         await ill.replica.close()
-        for member in [sound, ill] { await member.gossip.start() }
+        for member in [sound, ill] { await member.join() }
         await ill.gossip.setFlags([.draining, .stale])
         await ill.gossip.setZoneData("1999a")
         for number in 0..<12 {
@@ -87,7 +87,7 @@ struct `Members as a master tells of them` {
         let yard = try await ClusterYard()
         let thief = try await yard.open("n1")
         await thief.keys.sync()
-        await thief.gossip.start()
+        await thief.join()
         try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         func recipients() async throws -> [String] {
             guard let record = try await yard.store.object(EncryptedRing.key) else { return [] }

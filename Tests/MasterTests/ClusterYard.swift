@@ -206,3 +206,11 @@ final class ClusterYard: Sendable {
         return cluster["items"]?.array?.first { $0["name"] == .string(name) }
     }
 }
+
+extension MemberServices {
+    /// Registers in the store and starts gossip, as every member does when it starts.
+    func join() async {
+        await keys.syncAtStart()
+        await gossip.start()
+    }
+}

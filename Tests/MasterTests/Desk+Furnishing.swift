@@ -21,7 +21,7 @@ extension Desk {
     static func furnished(_ work: (Desk) async throws -> Void) async throws {
         try await with { desk in
             let node = try await desk.yard.open("north")
-            await node.gossip.start()
+            await node.join()
             await #expect(throws: Never.self) {
                 try await desk.furnish()
                 try await work(desk)

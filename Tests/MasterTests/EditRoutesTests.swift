@@ -106,7 +106,7 @@ struct `Edits through a master` {
     @Test func `of what all tenants share want somebody of all tenants`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         let acme = try await yard.token(tenant: "acme", role: .operator)
         let all = try await yard.token(tenant: "*", role: .operator)
@@ -121,7 +121,7 @@ struct `Edits through a master` {
     @Test func `of a node name what is there, and commands that there are`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n2")
-        await node.gossip.start()
+        await node.join()
         try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "alive" }
         let (path, old) = ("/v1/nodes/n2:drain", ["If-Match": "\"99\""])
         func refusal(_ headers: [String: String]) async throws -> (status: Int, hint: String?) {

@@ -46,7 +46,7 @@ struct `Pages of members and starts` {
     @Test func `of members go on behind their cursor`() async throws {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
-        await node.gossip.start()
+        await node.join()
         try await requireEventually { try await yard.snapshot(of: "n1") != nil }
         for path in ["/v1/nodes", "/v1/cluster/members", "/v1/cluster/views"] {
             let first = try await yard.ask("GET", path + "?limit=1").document

@@ -3,9 +3,11 @@
 import LockLease
 import RotaCLI
 import Membership
+import TestSupport
 import Testing
 import Vocabulary
 
+@testable import Master
 @testable import Operations
 
 @Suite struct `Timers among the rest` {
@@ -48,7 +50,8 @@ import Vocabulary
     @Test func `say that they wait for their share of a quota`() async throws {
         try await TimerDesk.with { timers async throws in
             let node = try await timers.yard.open("north")
-            await node.gossip.start()
+            await node.join()
+            try await requireEventually { timers.yard.master.context.gossip.members.count == 2 }
             await timers.desk.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
             let running = try await timers.run(as: nil).map(\.cause.timer?.text)

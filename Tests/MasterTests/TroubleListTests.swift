@@ -188,7 +188,7 @@ import Vocabulary
     @Test func `has that no runner answers, which no notifier could tell`() async throws {
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
-            await node.gossip.start()
+            await node.join()
             await node.gossip.setFlags(.runnerUnresponsive)
             try await requireEventually { await kinds(desk) == ["runner-silent n1"] }
             let parts = desk.yard.master.context
@@ -201,7 +201,7 @@ import Vocabulary
     @Test func `has the store, once it renews no node's session`() async throws {
         try await Desk.with { desk in
             let nodes = [try await desk.yard.open("n1"), try await desk.yard.open("n2")]
-            for node in nodes { await node.gossip.start() }
+            for node in nodes { await node.join() }
             for (node, listed) in zip(nodes, ["session-lost n1", "store-trouble store"]) {
                 await node.gossip.setFlags(.sessionLost)
                 try await requireEventually { await kinds(desk) == [listed] }
@@ -213,7 +213,7 @@ import Vocabulary
     @Test func `has that every node is drained`() async throws {
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
-            await node.gossip.start()
+            await node.join()
             await node.gossip.setFlags(.draining)
             try await requireEventually {
                 await desk.done("status").output.contains("every node is drained")
@@ -225,7 +225,7 @@ import Vocabulary
     @Test func `has a node whose ends are late`() async throws {
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
-            await node.gossip.start()
+            await node.join()
             await node.gossip.setFlags(.resultsDelayed)
             try await requireEventually { await kinds(desk).contains("ends-late n1") }
             await node.gossip.leave()

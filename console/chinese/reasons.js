@@ -1101,7 +1101,7 @@ export default {
   // What keeps all messages from people.
   'cluster-on-hold': '集群自 {since} 起被 {author} 挂起，不会启动任务，也不会发送消息：{reason}',
   'all-drained': '所有节点均已排空，任务无法启动',
-  'no-sessions': '存储未续期任何节点的会话，任务无法启动：存储已满、只读或无法连接',
+  'no-sessions': '存储未续期任何节点的会话，任务无法启动：存储已满、只读、无法连接，或已被恢复而需要执行 rota-master store accept',
   'events-lost': '存储删除了尚未读取的事件，{at} 之前失败的运行可能没有告警：请检查这些运行和存储的剩余空间',
   'courier-stalled': '告警和消息均无法发出：通知器自 {since} 起未记录任何内容',
 

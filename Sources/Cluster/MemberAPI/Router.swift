@@ -31,6 +31,8 @@ package struct Router: Sendable {
     package var missingTenant: @Sendable (String) async -> MissingTenant? = { _ in nil }
     /// Lists the masters for callers that ask with ``Endpoints/mastersHeader``; `nil` without TLS.
     package var masters: (@Sendable () async -> [String])?
+    /// Whether the cluster is on hold, which the responses to changes say.
+    package var isOnHold: @Sendable () async -> Bool = { false }
     private let watch = AccessWatch()
     private let shares: ConnectionShares
     private let patterns: [PathPattern]
@@ -148,6 +150,9 @@ package struct Router: Sendable {
             response = error.response
         }
         await flagMissingTenant(in: &response, to: call, route)
+        if route.method != "GET", await isOnHold() {
+            response.headers.append((Endpoints.holdHeader, "?1"))
+        }
         if request.header(Endpoints.mastersHeader.lowercased()) != nil, let masters {
             let addresses = await masters().joined(separator: ",")
             if !addresses.isEmpty { response.headers.append((Endpoints.mastersHeader, addresses)) }

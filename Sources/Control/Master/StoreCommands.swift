@@ -39,6 +39,7 @@ enum StoreCommands {
                     "Accept the store; without this flag, only show what would happen"
                 ),
                 RecoveryCommands.holdOption,
+                MemberOptions.dataOption,
             ],
             examples: [
                 Example(
@@ -72,6 +73,7 @@ enum StoreCommands {
         if case .sqlite(let path) = try StoreURL(url), !FileStore.exists(path) {
             throw MemberError("there is no store at \(path). Check the path")
         }
+        try checkFiles(ofStore: url)
         switch invocation.path.last {
         case "accept": return try await accept(url, invocation)
         case "backup": return try await backUp(url, to: invocation.text("to"))
@@ -118,7 +120,11 @@ enum StoreCommands {
                 at: SystemClock.wall
             )
         }
-        let accepted = try await store.acceptHistory()
+        // The store may have been accepted before, in a history that this restore has undone too.
+        let seen = invocation.text("data").flatMap {
+            HistoryWitness(path: "\($0)/history").view.seen
+        }
+        let accepted = try await store.acceptHistory(beyond: seen?.revision.epoch ?? 0)
         let next = holds ? RecoveryCommands.holdNote : "Members resume automatically"
         print("Accepted at \(HistoryCheckpoint(accepted).progress). \(next)")
         return 0

@@ -46,7 +46,7 @@ package struct JobWaits: Sendable {
         )
     }
 
-    /// The first obstacle in the order: pause, time, hold, overlap, placement, the store, the nodes.
+    /// The first obstacle in the order: pause, time, hold, overlap, placement, store, nodes.
     private func obstacle(to work: Diagnosis.Work, _ start: Trigger?) -> Diagnosis.Obstacle {
         // The store enforces only a pause without an end, and the nodes enforce the others.
         if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }

@@ -139,7 +139,12 @@ extension StoreError {
 // MARK: - Forwarded calls, documented in `LeaseStore`
 
 extension WitnessedStore {
-    package func identify() async throws(StoreError) -> StoreIdentity { try await checkHistory() }
+    package func identify() async throws(StoreError) -> StoreIdentity {
+        let identity = try await checkHistory()
+        // A store that went backwards stays refused, however far it has come since.
+        try witness.check()
+        return identity
+    }
 
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         let view = witness.view

@@ -131,3 +131,25 @@ package actor SQLiteLeaseStore: LeaseStore {
         try await upkeep.backUp(to: target)
     }
 }
+
+extension SQLiteLeaseStore {
+    /// Refuses a backup that was copied to `path`, beside the log of the file that it has replaced.
+    ///
+    /// SQLite would apply that log to the backup. A backup is in rollback mode, which a file with a
+    /// log of its own never is.
+    /// <https://www.sqlite.org/fileformat.html#file_format_version_numbers>
+    ///
+    /// - Precondition: This process has no connection, since closing the file drops all its locks.
+    package static func checkLog(beside path: String) throws(StoreError) {
+        let log = ifSuccessful { try FileStore.beginning(of: path + "-wal", limit: 1) }
+        guard log?.isEmpty == false,
+            ifSuccessful({ try FileStore.beginning(of: path, limit: 19) })?.dropFirst(18) == [1]
+        else { return }
+        throw .incompatible(
+            """
+            \(path) was restored, but \(path)-wal belongs to the former file. Stop all members, \
+            and delete \(path)-wal and \(path)-shm
+            """
+        )
+    }
+}

@@ -54,3 +54,10 @@ package func backUpStore(_ url: String, to target: String) async throws(StoreErr
     case .etcd: throw .incompatible("an etcd store is backed up with: etcdctl snapshot save FILE")
     }
 }
+
+/// Refuses an embedded store whose files do not belong together.
+///
+/// - Precondition: This process has not opened the store yet.
+package func checkFiles(ofStore url: String) throws(StoreError) {
+    if case .sqlite(let path) = try StoreURL(url) { try SQLiteLeaseStore.checkLog(beside: path) }
+}

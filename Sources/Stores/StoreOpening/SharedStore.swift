@@ -21,6 +21,7 @@ package enum SharedStore {
         for problem in try StoreSetting(url.initial).ignoredOptions {
             log.warning("store.option-ignored", ["why": problem])
         }
+        try checkFiles(ofStore: url.initial)
         let witness = HistoryWitness(path: "\(folder)/history", log: log)
         let store = try openStore(
             url.initial,

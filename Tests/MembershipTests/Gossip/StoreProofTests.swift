@@ -96,7 +96,7 @@ import Vocabulary
         #expect(try await verdict(copied.head) == .sameStore)
         #expect(try await verdict(copied.head, from: "clone:1") == .unproven)
         #expect(try await verdict(copied.head, at: "clone:1") == .unproven)
-        // This process may be a copy whose store was deleted, and an earlier release would believe it.
+        // An earlier release would believe this process even if it were a copy.
         #expect(try await verdict(copied.head, of: "old", from: "old:1") == .unproven)
     }
 }

@@ -66,6 +66,7 @@ def test_a_hold_stops_all_tenants_and_misfire_decides_afterwards(monkeypatch: py
         cluster.rota("cluster", "hold", "--reason", "new <disks>", "--yes")
         eventually(lambda: "cluster.held" in (folder / "n1/log").read_text())
         cluster.rota("job", "run", "once")
+        assert "until: rota cluster release" in cluster.notes
         (folder / "go").touch()
         eventually(lambda: list(cluster.all("runs", job="fails", state="failed")), what="a run in progress goes on")
         eventually(lambda: not list(cluster.all("runs", state="running", tenant="shop")) + list(cluster.all("runs", state="running")))
@@ -122,3 +123,23 @@ def test_nothing_is_acknowledged_into_a_replaced_file(name: str) -> None:
         for member in "m1", "n1":
             cluster.testnet("start", member)
         assert cluster.rota("job", "list", "-o", "name").split() == ["job/before"]
+
+
+def test_a_sqlite_backup_can_be_restored_twice() -> None:
+    with empty_fleet("sqlite") as fleet:
+        host, backup = fleet.first_host("master", "node"), fleet.folder / "backup.db"
+        (store,) = fleet.folder.rglob("store.db")
+        accept = ("rota-master", "store", "accept", "--yes", "--config", "etc/master.conf")
+        host.rota("job", "add", "kept", "--shell", "echo ran")
+        host.run("rota-master", "store", "backup", "--config", "etc/master.conf", "--to", backup)
+        for _ in range(2):
+            edit_more_than_the_original(host)
+            host.stop()
+            store.write_bytes(backup.read_bytes())
+            assert "belongs to the former file" in host.run(*accept, code=1)
+            for suffix in "-wal", "-shm":
+                os.remove(f"{store}{suffix}")
+            host.run(*accept)
+            host.start("master", "node")
+            assert host.rota("job", "run", "kept", "--follow") == "ran"
+            assert host.rota("job", "list", "-o", "name") == "job/kept"

@@ -14,7 +14,9 @@ from manual import Page, shows
 
 GUIDE = Page(ROOT / "docs/operate/postgresql.md")
 PASSWORD = "Xy7/Kq9@Lm?#x"
-AS_POSTGRES = "cd /run/db; PATH=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1):$PATH setpriv --reuid=postgres --regid=postgres --init-groups"
+AS_POSTGRES = (
+    "cd /run/db; PATH=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1):$PATH setpriv --reuid=postgres --regid=postgres --init-groups"
+)
 SERVERS = """
 set -e
 openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -subj /CN=company
@@ -57,7 +59,8 @@ def block(containing: str, page: Page = GUIDE) -> str:
 def start_database(host: CompanyHost) -> None:
     host.type("install -d -o postgres /run/db")
     host.type(f"{AS_POSTGRES} bash", SERVERS)
-    host.type(f"{AS_POSTGRES} psql -v ON_ERROR_STOP=1 -h /run/db -p 5433 rota", block("CREATE SCHEMA").replace("'PASSWORD'", f"'{PASSWORD}'"))
+    statements = block("CREATE SCHEMA").replace("'PASSWORD'", f"'{PASSWORD}'")
+    host.type(f"{AS_POSTGRES} psql -v ON_ERROR_STOP=1 -h /run/db -p 5433 rota", statements)
     host.save("/run/db/users", f'"rota" "{PASSWORD}"\n')
     host.save("/run/db/pooler.ini", POOLER.format(port=5433))
     host.type(f"{AS_POSTGRES} pgbouncer -q -d /run/db/pooler.ini </dev/null &>/dev/null")

@@ -63,7 +63,7 @@ struct BackupWriter {
     }
 
     private static func writing<Result>(_ work: () throws -> Result) throws(Failure) -> Result {
-        let next = "choose a file in a writable directory with enough free space"
+        let next = "choose a file in a writable directory with enough free space, or - for a pipe"
         return try Failure.wrapping(as: "The backup cannot be written", next: next, work)
     }
 }

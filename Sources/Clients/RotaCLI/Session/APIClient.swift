@@ -23,6 +23,7 @@ package final class APIClient: Sendable {
         /// The revision of the user's last change, which a master must reach before it responds.
         var minimumRevision: String?
         var missingTenantNote: String?
+        var hasNotedHold = false
     }
 
     private static let newTenantHeader = "Rota-New-Tenant"
@@ -218,6 +219,7 @@ package final class APIClient: Sendable {
             state.withLock { $0.preferred = index }
             recordTenantHeaders(in: response)
             knownMasters?.learn(from: response)
+            noteHold(in: response)
             if (200..<300).contains(response.status) { return response }
             // A 400 for a GET can come only from the user's arguments, so it is a usage error.
             if endpoint.method == .get, response.status == 400 {
@@ -266,6 +268,14 @@ package final class APIClient: Sendable {
             let note = "note: there is no tenant \(name)\(next ?? "; see rota tenant list")"
             state.withLock { $0.missingTenantNote = note.sanitized }
         }
+    }
+
+    /// Says once that the cluster is on hold, before the command waits for a run or a message.
+    private func noteHold(in response: ClientResponse) {
+        guard response.header(Endpoints.holdHeader) != nil, settings.verbosity != .quiet,
+            settings.format.isForPeople, state.withLock({ !exchange(&$0.hasNotedHold, with: true) })
+        else { return }
+        system.printError("Nothing starts and no message is sent until: rota cluster release\n")
     }
 
     /// Sends `call`, retrying up to five times on a 429 with a `Retry-After` of a few seconds.

@@ -25,9 +25,10 @@ extension RotaTable {
             "cluster restore",
             "Restore a backup into a new, empty cluster",
             details: """
-                Stop the old cluster first, or add --hold; otherwise both will run the jobs. The new one may have \
-                another kind of store, and other nodes. Whatever was due since the backup is \
-                skipped, because it may have run. If a restore is interrupted, run it again.
+                Stop the old cluster first, or add --hold; otherwise both will run the jobs. The \
+                new one may have another kind of store, and other nodes. Whatever was due since \
+                the backup is skipped, because it may have run. If a restore is interrupted, run \
+                it again.
                 """,
             arguments: [
                 Argument(

@@ -142,7 +142,7 @@ struct LogLocator {
             // Never call a removed host: that would send the current member token to its new owner.
             let record = try await proxy.store.object(MemberDocument.key(of: run.node))
             guard MemberRemoval(record) == nil else { return nil }
-            // A copy of a store lists the sessions of the original's nodes, until they have expired.
+            // A copy of a store also lists the ended sessions of the original's nodes.
             let session = try await proxy.store.sessions().last {
                 $0.node.name == run.node && $0.isLive
             }

@@ -14,7 +14,7 @@ package struct MemberOptions: Sendable {
                 "NAME",
                 "This member's name, unique in the cluster; {host} is the host's name ({host})"
             ),
-            .folderPath("data", "The folder for this member's data; created if missing"),
+            dataOption,
             .text(
                 "listen",
                 "HOST:PORT",
@@ -65,6 +65,11 @@ package struct MemberOptions: Sendable {
         .text("store", "URL", "The shared store, as in sqlite:///var/lib/rota/store.db"),
         .filePath("store-file", "A file with the store's URL, if that contains a password"),
     ]
+
+    package static let dataOption = Option.folderPath(
+        "data",
+        "The folder for this member's data; created if missing"
+    )
 
     package static let configOption = Option.filePath(
         "config",

@@ -9,6 +9,7 @@ internal import MemberAPI
 internal import Operations
 internal import Synchronization
 internal import Verdicts
+internal import Vocabulary
 
 /// Puts the routes of all resources together.
 enum MasterAPI {
@@ -98,6 +99,7 @@ enum MasterAPI {
         }
         router.trustedProxies = master.api.trustedProxies
         if master.settings.tls != nil { router.masters = { await master.masterAddresses() } }
+        router.isOnHold = { await ifAvailable { try await master.replica.hold() } != nil }
         router.compatHandler = master.compat.respond
         router.tenancy = master.editor.tenancy
         router.missingTenant = { await master.operations.tenants.missingTenant($0) }

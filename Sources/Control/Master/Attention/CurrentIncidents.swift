@@ -251,7 +251,7 @@ extension CurrentIncidents.Entry {
         return values["note"].flatMap(Reason.init(decoding:))
     }
 
-    /// The sort key: a hold, problems of members, of the cluster, of jobs, then failed runs, newest first.
+    /// The sort key: a hold, problems of members, the cluster and jobs, then recent failed runs.
     fileprivate var order: (Int, Duration, Int, String) {
         let kind = incident.topic.kind
         let isFailure = AttentionView.Kind(kind) == .failing

@@ -39,7 +39,8 @@ package final class HealthReasons: Catalogue {
     package let noSessions = PlainSentence(
         "no-sessions",
         """
-        no node can renew its session, so no job starts: the store is full, read-only or unreachable
+        no node can renew its session, so no job starts: the store is full, read-only, \
+        unreachable, or was restored and needs rota-master store accept
         """
     )
     package let stillReading = PlainSentence(

@@ -42,3 +42,8 @@ package struct HoldView: PayloadStruct {
         .always("rev", \.revision, "The job list revision that includes this change."),
     ])
 }
+
+extension Endpoints {
+    /// The header of a master's response to a change while the cluster is on hold.
+    package static let holdHeader = "Rota-Hold"
+}
