@@ -107,6 +107,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case clusterHold
     /// Tokens with the role `backup`, which older members take for unknown tokens.
     case backupTokens
+    /// Wildcards anywhere, labels, owners and exclusions in policies, silences and windows.
+    case jobSelectors
 
     package var since: Release {
         switch self {
@@ -121,7 +123,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
         case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold,
-            .backupTokens:
+            .backupTokens, .jobSelectors:
             Release(0, 5, 0)
         }
     }
@@ -141,7 +143,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
             .problemReports, .clusterHold,
-            .backupTokens:
+            .backupTokens, .jobSelectors:
             false
         }
     }

@@ -63,7 +63,7 @@ extension ClusterFeature {
             .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
             .problemReports, .clusterHold,
-            .backupTokens:
+            .backupTokens, .jobSelectors:
             false
         }
     }

@@ -88,8 +88,8 @@ export default {
   'One schedule, without a zone.': '一条计划，不含时区。',
   'Only the jobs of this owner.': '仅限此负责人的任务。',
   'Only the jobs that have all of these labels.': '仅限具有所有这些标签的任务。',
-  'Only the jobs with one of these names, where a trailing * matches any suffix.':
-    '仅限名称与其中之一匹配的任务，* 匹配任意内容。',
+  'Only these jobs. Names, patterns such as *-backup, label:LABEL or owner:OWNER. A leading ! excludes.':
+    '仅限这些任务：名称、*-backup 之类的模式、label:标签 或 owner:负责人。以 ! 开头表示排除。',
   'The maximum requests per minute, across the cluster. Default: 20 for chats and http, 60 for calls, 120 for PagerDuty, otherwise 600.':
     '整个集群每分钟的请求数。默认：群聊和 http 为 20，电话为 60，PagerDuty 为 120，其他为 600。',
   'Templates for the ? in the statement, in order; null is NULL.': '依次对应语句中各个 ? 的模板；null 表示 NULL。',

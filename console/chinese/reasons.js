@@ -437,6 +437,7 @@ export default {
   'hook-body-unused': '任务不会收到 Webhook 的请求体；请将 {field} 设为 false，或使用 {template}',
   'seal-unopened':
     '其加密的 {fields} 在此无法解密，因此不会发送任何消息；请在清单中填写 {fields} 或 file:PATH，再重新应用',
+  'selects-nothing': '[[没有任务匹配 {terms/ 或 }||没有任务同时满足所有条件]]；请用 rota job list 检查拼写',
   'tenant-settings-kept': '其设置有差异但保持不变：只有其管理员可以修改',
   'set-may-undo': '它属于集合 {set}，下次应用该集合时可能撤销此修改',
   'lost-run-may-be-alive': '{job} 的运行 {run} 可能仍在 {node} 上执行，会与下一次运行重叠；请检查该主机',
@@ -647,7 +648,7 @@ export default {
   'message-text-not-kept': '消息 {id} 的内容未保留，无法再次发送。',
   'alert-not-repeatable': '再次发送此告警会在 {channel} 中开启一个不会自动关闭的事件。',
   'no-open-incident': '没有未结束的事件 {id}。',
-  'silence-subject-wrong': '请填写任务或节点，或其名称前缀加 *',
+  'silence-subject-wrong': '请填写任务或节点的名称或模式，以逗号分隔，最多 1000 字节',
   'silence-term-wrong': '请填写 1s 到 90d 之间的时长',
   'seal-beside-stored-url': '能设置 url 中密钥的人可以把此值发给自己；请把它也存为密钥，并写 secret:NAME',
 
@@ -1405,8 +1406,8 @@ export default {
   'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',
   'check-unserved': '{path}：有针对 {tenant} 的行，却不为它服务',
   'check-shared-user': '{path}：{tenant} 没有自己的用户，以节点的任务用户运行',
-  'window-names-wrong': '请写 1 到 {limit} 个任务名；末尾的 * 代表任意后续字符',
-  'window-name-idle': ['没有名为 {name} 的任务。', '末尾的 * 代表名称的任意后续字符。查看全部：rota job list'],
+  'window-names-wrong': '请写 1 到 {limit} 个任务名、模式、标签或负责人',
+  'window-name-idle': ['没有名为 {name} 的任务。', '* 代表任意字符。查看全部：rota job list'],
   'window-too-long': '维护窗口最长 {days} 天；更久请暂停任务',
   'window-too-large': ['存储无法一次修改这么多任务，因此没有安排任何内容。', '请安排多个窗口，每个包含一部分任务'],
   'window-too-many-starts': ['{job} 将有 {count} 次启动需要补跑，最多只能补跑 {limit} 次。', '请为该任务单独安排一个跳过启动的窗口'],

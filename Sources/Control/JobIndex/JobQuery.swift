@@ -55,9 +55,16 @@ package struct JobQuery: Sendable {
         }
     }
 
+    private static func test(_ term: JobSelector.Term) -> Test {
+        { term.matches($0.job.candidate) }
+    }
+
     private mutating func term(_ word: Substring) throws(Problem) -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
-            return [Self.mentions(word.filter { $0 != "\"" })]
+            let text = String(word.filter { $0 != "\"" })
+            guard !JobSelector.isName(text) else { return [Self.mentions(text)] }
+            let selector = JobSelector([text])
+            return [Self.mentions(text), { selector.matches($0.job.candidate) }]
         }
         let list = word[sign...].dropFirst().filter { $0 != "\"" }
         let values = list.split(separator: ",", omittingEmptySubsequences: false)
@@ -66,11 +73,11 @@ package struct JobQuery: Sendable {
 
     private mutating func test(_ key: Substring, _ value: String) throws(Problem) -> Test {
         switch key {
-        case "label:", "tag:": return { $0.job.labels.contains(value) }
+        case "label:", "tag:": return Self.test(.label(value))
+        case "owner:": return Self.test(.owner(value))
+        case "name:": return Self.test(.name(NamePattern(prefixOrPattern: value)))
         case "calendar:": return { $0.job.calendars.contains(value) }
         case "pool:": return { $0.job.pool == value }
-        case "owner:": return { $0.job.owner == value }
-        case "name:": return { $0.job.key.name.hasPrefix(value) }
         case "state:": return try state(value)
         case "node:":
             needsRuns = true

@@ -50,6 +50,8 @@ package final class JobSummary: Sendable {
         nodes = job?.spec.selector.nodes ?? []
     }
 
+    var candidate: JobSelector.Candidate { .init(key.name, labels: labels, owner: owner) }
+
     func isPaused(at now: Instant) -> Bool {
         Pause.inForce(pause, planned: plannedPauses, at: now) != nil
     }

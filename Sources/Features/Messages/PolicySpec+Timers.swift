@@ -23,6 +23,6 @@ extension PolicySpec {
 
     /// Whether the job `name` has timers and matches this policy's selectors.
     package func coversTimers(of name: String, _ job: JobSpec) -> Bool {
-        job.timers != nil && covers(job: name, owner: job.owner, labels: job.labels)
+        job.timers != nil && selector.matches(.init(name, job))
     }
 }

@@ -125,6 +125,13 @@ package final class WarningReasons: Catalogue {
         channel=CHANNEL jobs=JOB when=failed,lost
         """
     )
+    package let selectsNothing = Sentence<[String]>(
+        "selects-nothing",
+        """
+        [[no job matches {terms/ or }||no job meets all of its conditions]]; check the spelling \
+        with rota job list
+        """
+    )
     package let tenantSettingsKept = PlainSentence(
         "tenant-settings-kept",
         """

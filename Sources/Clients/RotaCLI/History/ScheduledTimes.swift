@@ -16,7 +16,7 @@ struct ScheduledTimes: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
-        let jobs = given.texts(RunReading.jobs)
+        let jobs = try await RunReading.selectedJobs(session)
         let others = [RunReading.states, RunReading.failed, RunReading.nodes, RunReading.eachShard]
         guard jobs.count == 1, !others.contains(where: given.has) else {
             throw .usage(

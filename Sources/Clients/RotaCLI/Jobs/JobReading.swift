@@ -14,6 +14,7 @@ struct JobReading: CommandHandler {
         "TEXT",
         "Only jobs whose name or description contains this text"
     )
+    static let selection = Noun.job.argument(ObjectNoun.selectionHelp, count: .any)
     static let labelled = Option.repeated("label", "TEXT", "Only jobs with this label")
     static let order = Option.text(
         "sort",
@@ -31,19 +32,19 @@ struct JobReading: CommandHandler {
         guard queries.count == 1 || !given.has(Self.order) else {
             throw .usage("--sort cannot be used with more than one --match")
         }
-        let labels = given.texts(Self.labelled)
+        let labels = given.texts(Self.labelled).map { "label:" + $0 }
+        let selectors = [given.values(Self.selection), labels].filter { !$0.isEmpty }
+            .map { JobSelector($0) }
         let limit = given.number(RotaTable.limit) ?? .max
         var jobs = try await api.list(
             each: queries.map { Endpoints.jobs(query: $0) },
             by: \.head.name,
-            limit: labels.isEmpty ? limit : .max
+            limit: selectors.isEmpty ? limit : .max
         )
-        if !labels.isEmpty {
-            jobs.removeAll { !$0.spec.read().labels.contains(where: labels.contains) }
-        }
+        for selector in selectors { jobs.removeAll { !selector.matches($0.content.candidate) } }
         // A single response is already sorted; merged responses are not.
         if queries.count > 1 { jobs.sort { $0.head.name < $1.head.name } }
-        let isAll = queries == [JobsQuery()] && labels.isEmpty
+        let isAll = queries == [JobsQuery()] && selectors.isEmpty
         let first =
             "There are no jobs yet.\n  Try: rota job add hello --every 1m --shell 'echo hello'"
         let none = isAll ? first : "No job matches."

@@ -8,10 +8,7 @@ internal import Vocabulary
 /// The commands under `rota window`.
 struct Windows: CommandHandler {
     private static let id = Noun.window.argument("The window's id, as shown by window list")
-    private static let jobs = Noun.job.argument(
-        "A job name; a trailing * matches any suffix",
-        count: .several
-    )
+    private static let jobs = Noun.job.argument(ObjectNoun.selectionHelp, count: .several)
     private static let period = PeriodOptions(allowsLaterStart: true)
     private static let reason = Option.reason("The reason for the window")
     private static let catchUp = Option.flag(

@@ -5,8 +5,8 @@ internal import Vocabulary
 
 /// A set of terms that a row must all match, in the syntax of job filters; pure.
 ///
-/// `COLUMN:a,b` matches either value in that column, `name:` matches a name prefix, and a plain
-/// word matches any cell that contains it. A leading `-` negates a term; quotes preserve spaces.
+/// `COLUMN:a,b` matches either value in that column, `name:` matches a prefix or a pattern, and a
+/// plain word matches any cell that contains it. A leading `-` negates a term; quotes keep spaces.
 struct RowFilter {
     private typealias Test = ([Cell]) -> Bool
 
@@ -63,7 +63,10 @@ struct RowFilter {
         }
         return { row in
             row[index].word.lowercased().split(separator: ", ").contains { entry in
-                values.contains { key == "name" ? entry.hasPrefix($0) : entry == $0 }
+                values.contains {
+                    key == "name"
+                        ? NamePattern(prefixOrPattern: $0).matches(String(entry)) : entry == $0
+                }
             }
         }
     }

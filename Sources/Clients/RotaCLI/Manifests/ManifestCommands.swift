@@ -146,8 +146,12 @@ extension Invocation {
 }
 
 extension AppliedView {
-    /// Prints each distinct warning once, with the objects that it applies to.
+    /// Prints the jobs that policies select, and each distinct warning once with its objects.
     func printWarnings(_ session: Session) {
+        for result in results {
+            guard let jobs = result.selection, jobs.count > 0 else { continue }
+            session.printNote("  \(result.title.sanitized) selects \(jobs.text)")
+        }
         let all = results.flatMap { result in
             result.warnings.map { (text: $0, title: result.title) }
         }

@@ -8,7 +8,10 @@ internal import Vocabulary
 /// Commands for silences, which mute the alerts of a job, a node or an acknowledged incident.
 struct Silences: CommandHandler {
     static let id = Noun.silence.argument("The silence's id, as shown by silence list")
-    static let subject = Noun.job.argument("A job or node name; a trailing * matches any suffix")
+    static let subject = Noun.job.argument(
+        ObjectNoun.selectionHelp + "; also nodes",
+        count: .several
+    )
     /// The options `--from`, `--until` and `--for`, which set when the silence starts and ends.
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
     static let reason = Option.reason("The reason for silencing the alerts")
@@ -29,20 +32,28 @@ struct Silences: CommandHandler {
 
     func add() async throws(Failure) {
         var body = SilenceRequest()
-        body.subject = given.value(Self.subject)
+        let words = given.values(Self.subject)
+        if let word = words.first(where: { $0.contains(",") }) {
+            throw .usage(
+                "\(word.quoted) contains a comma. Give each name as an argument of its own"
+            )
+        }
+        body.subject = words.joined(separator: ",")
         body.start = try session.start(of: Self.term)
         body.quiet = try request(for: Self.term, from: body.start)
-        let matchesAnything = try await matchesAnything(body.subject)
+        var idle: [String] = []
+        for word in words where try await !matchesAnything(word) { idle.append(word) }
         // A pattern may be meant for jobs that do not exist yet.
-        guard matchesAnything || body.subject.contains("*") else {
-            throw Failure(.notFound, "There is no job or node \(body.subject.quoted)")
+        if let name = idle.first(where: JobSelector.isName) {
+            throw Failure(.notFound, "There is no job or node \(name.quoted)")
         }
         let silence = try await api.change(Endpoints.addSilence(body: body)).response
         let end = times.inFull(silence.until)
         let start = silence.start.map { "from \(times.inFull($0)) " } ?? ""
         session.report("\(silence.title) of \(body.subject) lasts \(start)until \(end)", silence)
-        if !matchesAnything {
-            session.warn("No job or node currently matches \(body.subject.quoted).")
+        for word in idle { session.warn("No job or node currently matches \(word.quoted).") }
+        if let jobs = silence.selection, jobs.count > 0, !words.allSatisfy(JobSelector.isName) {
+            session.printNote("  It selects \(jobs.text)")
         }
     }
 
@@ -65,9 +76,10 @@ struct Silences: CommandHandler {
 
     /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
     private func matchesAnything(_ subject: String) async throws(Failure) -> Bool {
-        if Incident.storeSubject.matchesPattern(subject) { return true }
-        let query = JobsQuery(containing: String(subject.prefix { $0 != "*" }))
-        let matches = { (job: JobView) in job.head.name.matchesPattern(subject) }
+        let term = JobSelector.Term(String(subject.trimmingPrefix("!")))
+        if term.matches(.init(Incident.storeSubject)) { return true }
+        let query = JobsQuery(containing: term.pattern?.literal)
+        let matches = { (job: JobView) in term.matches(job.candidate) }
         let jobs = try await api.list(Endpoints.jobs(query: query), limit: 1, keeping: matches)
         guard jobs.isEmpty else { return true }
         // Not every token may list nodes, and an incident may outlive its subject.
@@ -75,7 +87,7 @@ struct Silences: CommandHandler {
             await ifAvailable { try await api.list(Endpoints.nodes()).map(\.name.text) }
             ?? []
         let incidentSubjects = try await api.list(Endpoints.incidents()).map(\.subject)
-        return (nodes + incidentSubjects).contains { $0.matchesPattern(subject) }
+        return (nodes + incidentSubjects).contains { term.matches(.init($0)) }
     }
 
     /// Returns the columns, looking up each acknowledgement's subject by its incident id.

@@ -10,7 +10,7 @@ extension Session {
         var resolved: [NameArgument: String] = [:]
         for (given, noun) in nameArguments {
             resolved[given] =
-                if case .runOrJob(let choice) = noun, !invocation.has(KillCommands.all) {
+                if case .runOrJob(let choice) = noun, !KillCommands.namesJobs(invocation) {
                     try await choice.id(for: given.word, self)
                 } else if case .runOrJob = noun {
                     try await bareName(given.word, of: .job)
@@ -34,7 +34,7 @@ extension Session {
         // Keep the prefix of a pattern: `pool/db*` stripped to `db*` could select other pools. Only
         // job commands strip it, for compatibility.
         let isOfJobs = invocation.path.first == Noun.job.word
-        if NamePattern(name) != nil, !isOfJobs { return word }
+        if NamePattern(name).hasWildcard, !isOfJobs { return word }
         let exists = try await ignoring(.notFound, .notAllowed) {
             try await matchesExistingName(word, noun)
         }
@@ -42,7 +42,7 @@ extension Session {
     }
 
     private func matchesExistingName(_ word: String, _ noun: Noun) async throws(Failure) -> Bool {
-        if let pattern = NamePattern(word) {
+        if case let pattern = NamePattern(word), pattern.hasWildcard {
             return try await noun.names(with: pattern.literal, self).contains {
                 pattern.matches($0.word)
             }

@@ -1,62 +1,18 @@
 // Selects a command's objects by name, by patterns such as 'web1/*', or by options.
 
+internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// A glob in which `*` matches any string and `?` any one character, including slashes.
-struct NamePattern: Equatable, Sendable {
-    private let characters: [UInt8]
-
-    /// Returns `nil` if `text` has no wildcard, and so is a plain name.
-    init?(_ text: String) {
-        // Valid names never contain these characters.
-        guard text.utf8.contains(where: { "*?".utf8.contains($0) }) else { return nil }
-        characters = Array(text.utf8)
-    }
-
-    /// The longest literal substring of the pattern, which masters use to narrow the search.
-    var literal: String {
-        let parts = characters.split { "*?".utf8.contains($0) }
-        let longest = parts.max { $0.count < $1.count } ?? []
-        return String(decoding: longest, as: UTF8.self)
-    }
-
-    /// Whether `name` matches the pattern.
-    ///
-    /// - Complexity: O(name · pattern), because it backtracks only to the last star.
-    func matches(_ name: String) -> Bool {
-        let name = Array(name.utf8)
-        var (position, nameIndex) = (0, 0)
-        var star: (place: Int, letter: Int)?
-        while nameIndex < name.count {
-            if position < characters.count, characters[position] == UInt8(ascii: "*") {
-                star = (position, nameIndex)
-                position += 1
-            } else if position < characters.count,
-                characters[position] == name[nameIndex] || characters[position] == UInt8(ascii: "?")
-            {
-                position += 1
-                nameIndex += 1
-            } else if let last = star {
-                star = (last.place, last.letter + 1)
-                (position, nameIndex) = (last.place + 1, last.letter + 1)
-            } else {
-                return false
-            }
-        }
-        return characters[position...].allSatisfy { $0 == UInt8(ascii: "*") }
-    }
-}
-
-/// An option that chooses objects, such as the jobs with a label.
-struct ObjectSelector: Sendable {
-    let option: Option
-    /// Returns the names that the option's values select; each value must match at least one.
-    let names: @Sendable ([String], Session) async throws(Failure) -> [String]
-}
-
 extension ObjectNoun {
+    static let label = Option.repeated("label", "TEXT", "All jobs with this label")
+    static let filter = Option.text(
+        "filter",
+        "TERMS",
+        "All jobs that match this filter, as in job list"
+    )
+
     /// Returns the object names that the command's arguments and options such as `--label` select.
     ///
     /// - Throws: If any of several objects does not exist, so that a command does all or nothing.
@@ -64,7 +20,7 @@ extension ObjectNoun {
         let arguments = session.invocation.values(names)
         let chosen = try await chosenNames(by: arguments, session)
         guard chosen.count > 1 else { return chosen }
-        for name in arguments where NamePattern(name) == nil {
+        for name in arguments where JobSelector.isName(name) {
             _ = try await session.object(kind, name)
         }
         return chosen
@@ -92,25 +48,90 @@ extension ObjectNoun {
         by arguments: [String],
         _ session: Session
     ) async throws(Failure) -> [String] {
-        let given = selectors.filter { session.invocation.has($0.option) }
-        guard !arguments.isEmpty || !given.isEmpty else {
+        let given = session.invocation
+        let labels = selectors.isEmpty ? [] : given.texts(Self.label).map { "label:" + $0 }
+        if !selectors.isEmpty, let terms = given.text(Self.filter) {
+            return try await Self.jobs(matching: terms, besides: arguments + labels, session)
+        }
+        guard !arguments.isEmpty || !labels.isEmpty else {
             throw .usage("\(names.name) is missing: \(names.summary)")
         }
-        var chosen: [String] = []
-        for word in arguments {
-            guard let pattern = NamePattern(word) else {
-                chosen.append(word)
+        return try await expanding(arguments + labels, session)
+    }
+
+    /// Returns the names that the terms of a selector mean; a plain name is not looked up.
+    func expanding(_ words: [String], _ session: Session) async throws(Failure) -> [String] {
+        // An unset variable in a script must not select every job.
+        if let word = words.first(where: ["!", "owner:", "!owner:", "!label:"].contains) {
+            throw .usage("\(word.quoted) lacks its value. To select all, use '*'")
+        }
+        guard !words.allSatisfy(JobSelector.isName) else { return words.withoutDuplicates }
+        let (selector, noun) = (JobSelector(words), Noun.object(kind))
+        var all: [JobSelector.Candidate]?
+        if kind == .job, !selector.isByName {
+            all = try await session.api.list(Endpoints.jobs()).map(\.content.candidate)
+        }
+        var chosen: [JobSelector.Candidate] = []
+        for term in selector.included {
+            if let name = term.pattern?.text, JobSelector.isName(name) {
+                chosen.append(all?.first(where: term.matches) ?? .init(name))
                 continue
             }
-            let noun = Noun.object(kind)
-            let alike = try await noun.names(with: pattern.literal, session)
-            let found = alike.map(\.word).filter(pattern.matches)
-            if found.isEmpty { throw noun.notFound("No \(noun.word) matches \(word.quoted)") }
+            let alike: [JobSelector.Candidate] =
+                if let all { all } else {
+                    try await noun.names(with: term.pattern?.literal ?? "", session).map {
+                        .init($0.word)
+                    }
+                }
+            let found = alike.filter(term.matches)
+            if found.isEmpty, case .label(let label) = term {
+                throw noun.notFound("No \(noun.word) has the label \(label.quoted)")
+            }
+            if found.isEmpty { throw noun.notFound("No \(noun.word) matches \("\(term)".quoted)") }
             chosen += found
         }
-        for selector in given {
-            chosen += try await selector.names(session.invocation.texts(selector.option), session)
+        chosen.removeAll(where: selector.excludes)
+        if chosen.isEmpty { throw noun.notFound("Every \(noun.word) that matches is excluded") }
+        return chosen.map(\.name).withoutDuplicates
+    }
+
+    /// The jobs that `job list` shows for a filter.
+    private static func jobs(
+        matching terms: String,
+        besides others: [String],
+        _ session: Session
+    ) async throws(Failure) -> [String] {
+        // An unset variable in a script must not select every job.
+        let values = terms.filter { $0 != "\"" }.split(whereSeparator: \.isWhitespace).flatMap {
+            $0.split(omittingEmptySubsequences: false) { ":,".contains($0) }
         }
-        return chosen.withoutDuplicates
+        guard !values.isEmpty, !values.contains("") else {
+            throw .usage("--filter is empty or has an empty value. To select all jobs, use '*'")
+        }
+        // In `job list` these intersect, but here they would form a union.
+        guard others.isEmpty else {
+            throw .usage(
+                """
+                --filter cannot be used with job names or --label. Put name:PREFIX or label:LABEL \
+                in the filter
+                """
+            )
+        }
+        let query = JobsQuery { $0.search.filter = terms }
+        let jobs = try await session.api.list(Endpoints.jobs(query: query))
+        if jobs.isEmpty { throw Noun.job.notFound("No job matches \(terms.quoted)") }
+        return jobs.map(\.head.name)
+    }
+}
+
+extension JobView {
+    var candidate: JobSelector.Candidate { .init(head.name, spec.read()) }
+}
+
+extension SelectionView {
+    /// A phrase such as `3 jobs: a, b, c`.
+    var text: String {
+        let more = count > names.count ? " and \(count - names.count) more" : ""
+        return "\(count.counted("job")): \(names.joined(separator: ", "))\(more)".sanitized
     }
 }

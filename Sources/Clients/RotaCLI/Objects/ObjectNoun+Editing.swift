@@ -104,7 +104,8 @@ extension ObjectNoun {
     func set(_ session: Session) async throws(Failure) {
         let arguments = session.invocation.values(name) + session.invocation.values(edits)
         // No name has an equals sign. If no word has one, all but the first were meant as edits.
-        let firstEdit = arguments.firstIndex { $0.contains("=") } ?? 1
+        let firstEdit =
+            arguments.firstIndex { $0.contains("=") && !$0.contains(/^!?(label|owner):/) } ?? 1
         let edits = Array(arguments[firstEdit...])
         guard !edits.isEmpty else {
             throw .usage("KEY=VALUE is missing: \(self.edits.summary)", next: exampleOf(.set))

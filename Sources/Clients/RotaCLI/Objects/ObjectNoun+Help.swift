@@ -13,6 +13,9 @@ extension ObjectNoun {
         "Resume editing the draft that was kept when an earlier edit failed"
     )
 
+    static let selectionHelp =
+        "Job names, patterns such as '*-backup', label:LABEL or owner:OWNER; '!TERM' excludes"
+
     /// The identifier by which shell completion looks up this kind's field names, as in `job key`.
     var keysKind: String { "\(word) key" }
 
@@ -25,7 +28,8 @@ extension ObjectNoun {
     var names: Argument {
         Argument(
             name.name,
-            "The \(kind.plural)' names, or patterns such as 'web1/*'",
+            kind == .job
+                ? Self.selectionHelp : "The \(kind.plural)' names, or patterns such as 'web1/*'",
             count: .any,
             from: name.source
         )
@@ -127,7 +131,7 @@ extension ObjectNoun {
                 \(more)
                 """,
             arguments: [name, edits],
-            options: selectors.map(\.option),
+            options: selectors,
             examples: examples
         )
     }
@@ -137,7 +141,7 @@ extension ObjectNoun {
             "\(word) rm",
             "Delete \(kind.plural)",
             arguments: [names],
-            options: selectors.map(\.option) + [RotaTable.confirmed],
+            options: selectors + [RotaTable.confirmed],
             examples: [Example(exampleLine(.remove, ["--yes"]))]
         )
     }

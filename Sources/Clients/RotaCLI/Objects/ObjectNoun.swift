@@ -35,7 +35,7 @@ struct ObjectNoun: Sendable {
     var ownVerbs: [Verb] = []
     var omittedVerbs: Set<CommonVerb> = []
     /// The options that select objects, in addition to names and patterns.
-    var selectors: [ObjectSelector] = []
+    var selectors: [Option] = []
     /// A hook that prints notes on one object, after `show` or `list`.
     var afterObject: @Sendable (Object, Session) async -> Void = { _, _ in }
     /// A hook that prints notes on the whole list, after `list`.

@@ -14,17 +14,26 @@ struct KillCommands: CommandHandler {
 
     static let all = Option.flag(
         "all-runs",
-        "Kill all active runs of the job, also those of its timers and after it was deleted"
+        "Kill all active runs of the jobs, also those of timers and of deleted jobs"
     )
 
     let session: Session
 
     private var starts: StartCommands { StartCommands(session: session) }
 
+    /// Whether the arguments of `invocation` select jobs, and do not each stand for one run.
+    static func namesJobs(_ invocation: Invocation) -> Bool {
+        guard invocation.path.last == "kill" else { return false }
+        return ([all] + RotaTable.jobSelectors).contains(where: invocation.has)
+            || !invocation.values(RotaTable.runID).allSatisfy(JobSelector.isName)
+    }
+
     /// Kills a run; with `--wait`, it succeeds only if the end is confirmed.
     func kill() async throws(Failure) {
-        guard !given.has(Self.all) else { return try await killAll(of: given.run) }
-        let id = given.run
+        let words = given.values(RotaTable.runID)
+        guard !Self.namesJobs(given), words.count == 1, let id = words.first else {
+            return try await killSeveral(words)
+        }
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id) }
         guard !given.flag("graph") else { return try await killChain(of: id) }
         var run = try await api.get(Endpoints.run(RunID(id)))
@@ -66,15 +75,40 @@ struct KillCommands: CommandHandler {
         )
     }
 
-    /// Kills the runs that are active under the name `job` now.
-    private func killAll(of job: String) async throws(Failure) {
-        guard !given.flag("graph") else { throw .usage("--all-runs cannot be used with --graph") }
-        let runs = try await activeRuns(of: job)
+    /// Kills the runs that `words` name, or all that are active in the jobs that they select.
+    private func killSeveral(_ words: [String]) async throws(Failure) {
+        guard !words.isEmpty || Self.namesJobs(given) else {
+            throw .usage("RUN is missing: the id of a run, or a job's name")
+        }
+        guard !given.flag("graph") else {
+            throw .usage("--graph takes one run, and cannot be used with --all-runs or a selection")
+        }
+        var runs: [Encoded<RunView>] = []
+        var jobs: [String] = []
+        if Self.namesJobs(given) {
+            jobs = try await ObjectNoun(.job).chosenNames(by: words, session)
+            runs = try await activeRuns(of: jobs, named: words)
+        } else {
+            if let start = words.first(where: WaitingStarts.isID) {
+                throw .usage("\(start) is a pending start. Cancel it alone: rota kill \(start)")
+            }
+            for id in words.withoutDuplicates {
+                var run = try await api.get(Endpoints.run(RunID(id)))
+                while let next = run.successor { run = try await api.get(Endpoints.run(next)) }
+                if isOpen(run.content) { runs.append(run) }
+                jobs.append(run.job)
+            }
+        }
         guard !runs.isEmpty else {
             if let text = format.text(ofAll: runs, as: \.title) { session.print(text) }
-            return session.printNote("job/\(job.sanitized) has no active runs.")
+            let titles = ObjectNoun(.job).titles(jobs.withoutDuplicates).sanitized
+            let verb = Set(jobs).count == 1 ? "has" : "have"
+            return session.printNote(
+                "\(titles) \(verb) no \(Self.namesJobs(given) ? "" : "such ")active runs."
+            )
         }
-        try session.confirm("Kill \(runs.count.counted("run")) of job/\(job)")
+        jobs = runs.map(\.job).withoutDuplicates
+        try session.confirm("Kill \(runs.count.counted("run")) of \(ObjectNoun(.job).titles(jobs))")
         // Programs get a list, even of one run.
         var report = ChangeReport(of: 0, session)
         defer { report.finish() }
@@ -85,21 +119,32 @@ struct KillCommands: CommandHandler {
             let ordered = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
             report.add("kill requested for run \(run.id)", object: ordered.value, as: run.title)
         }
-        session.printNote(
-            "Its waiting work may start now. To prevent that: rota job pause \(job.sanitized)"
-        )
+        if Self.namesJobs(given) {
+            let pause = "rota job pause " + jobs.prefix(10).joined(separator: " ").sanitized
+            session.printNote("Waiting work may start now. To prevent that: \(pause)")
+        }
         guard given.flag("wait") else { return }
         try await requireEnds(of: runs.map(\.id), deadline)
     }
 
-    private func activeRuns(of job: String) async throws(Failure) -> [Encoded<RunView>] {
-        let open = RunFilterQuery { $0.states = [OpenEnum(.open)] }
+    private func activeRuns(
+        of jobs: [String],
+        named words: [String]
+    ) async throws(Failure) -> [Encoded<RunView>] {
         // A deleted job's name may have been reused, so the runs are found by that name.
         let all = try await ignoring(.notAllowed) {
-            try await api.list(RunChoice.running.runs(of: nil)).filter { $0.job == job }
+            try await api.list(RunChoice.running.runs(of: nil))
         }
-        if let all, !all.isEmpty { return all }
-        return try await api.list(Endpoints.runsOfJob(job, query: open))
+        let byJob = Dictionary(grouping: all ?? [], by: \.job)
+        let open = RunFilterQuery { $0.states = [OpenEnum(.open)] }
+        var runs: [Encoded<RunView>] = []
+        for job in jobs {
+            runs += byJob[job] ?? []
+            // This also fails for a name that does not exist.
+            guard byJob[job] == nil, all == nil || words.contains(job) else { continue }
+            runs += try await api.list(Endpoints.runsOfJob(job, query: open))
+        }
+        return runs
     }
 
     /// Waits for `runs` to end, and throws if the end of any cannot be confirmed.

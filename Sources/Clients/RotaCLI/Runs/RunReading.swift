@@ -2,6 +2,7 @@
 
 internal import API
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// Commands that read runs.
@@ -11,7 +12,9 @@ struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption.past("from", "The same as --since")
     static let end = TimeOption.past("to", "Only runs due up to this time")
-    static let jobs = Noun.job.repeatedOption("Only this job's runs")
+    static let jobs = Noun.job.repeatedOption(
+        "Only the runs of this job, or of a selection such as '*-backup'"
+    )
     static let states = Option.runStates(
         RunState.words + [TriggerView.waiting, RunView.approvalWord]
     )
@@ -23,6 +26,11 @@ struct RunReading: CommandHandler {
     )
 
     let session: Session
+
+    /// The jobs that `--job` selects; empty without that option.
+    static func selectedJobs(_ session: Session) async throws(Failure) -> [String] {
+        try await ObjectNoun(.job).expanding(session.invocation.texts(jobs), session)
+    }
 
     func list() async throws(Failure) {
         if given.has(ScheduledTimes.option) {
@@ -78,11 +86,11 @@ struct RunReading: CommandHandler {
     }
 
     /// Returns one query per combination of job and node, since the API accepts one of each.
-    private func queries() throws(Failure) -> [RunsQuery] {
+    private func queries() async throws(Failure) -> [RunsQuery] {
         var query = RunsQuery()
         query.filter = try statesAndTimes()
         return [query]
-            .varying(\.job, over: given.texts(Self.jobs))
+            .varying(\.job, over: try await Self.selectedJobs(session))
             .varying(\.filter.node, over: given.texts(Self.nodes).map(NodeName.init))
     }
 

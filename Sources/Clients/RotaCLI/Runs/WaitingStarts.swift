@@ -30,7 +30,8 @@ struct WaitingStarts: CommandHandler {
                 && terms?(start) != false
         }
         var found: [Encoded<TriggerView>] = []
-        for query in [TriggersQuery()].varying(\.job, over: given.texts(RunReading.jobs)) {
+        let jobs = try await RunReading.selectedJobs(session)
+        for query in [TriggersQuery()].varying(\.job, over: jobs) {
             let request = Endpoints.triggers(query: query)
             found += try await api.list(request, limit: limit, keeping: filter)
         }

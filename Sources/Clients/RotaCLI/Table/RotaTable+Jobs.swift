@@ -326,10 +326,13 @@ extension RotaTable {
             "Kill a run: send TERM, then KILL after a grace period",
             details:
                 "If the node is unreachable, the cluster stores the request and applies it later. "
-                + "If you name a waiting start, the command cancels it.",
+                + "If you name a waiting start, the command cancels it. With a pattern such as "
+                + "'*-backup', label:LABEL, owner:OWNER or '!TERM', it kills all active runs of the "
+                + "selected jobs.",
             arguments: [
                 Noun.runOrJob(.running).argument(
-                    "The id of a run or a pending start, or a job's name for its newest active run"
+                    "The ids of runs or pending starts, or jobs' names for their newest active runs",
+                    count: .any
                 )
             ],
             options: [
@@ -340,7 +343,7 @@ extension RotaTable {
                 ),
                 .flag("wait", "Wait until the run ends; exit 10 if that cannot be confirmed"),
                 StartCommands.timeout, confirmed,
-            ],
+            ] + jobSelectors,
             examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes")]
         ).handled(by: KillCommands.kill)
     }

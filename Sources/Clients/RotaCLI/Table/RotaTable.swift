@@ -72,7 +72,7 @@ package enum RotaTable {
     static let jobName = Noun.job.argument("The job's name")
     /// The argument of commands that take several job names or patterns.
     static let someJobs = ObjectNoun(.job).names
-    static let jobSelectors = ObjectNoun(.job).selectors.map(\.option)
+    static let jobSelectors = ObjectNoun(.job).selectors
     static let runID = Noun.run.argument("The run's id, or a job's name for its newest run")
     static let confirmed = Option.flag("yes", short: "y", "Do not ask for confirmation")
     static let manifest = Option.repeated(

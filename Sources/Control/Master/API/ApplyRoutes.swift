@@ -49,6 +49,7 @@ extension AppliedView {
                 result.action = OpenEnum(step.action)
                 result.diff = step.diff
                 result.preview = step.preview
+                result.selection = step.selection
                 result.warnings = step.warnings.map(\.text)
                 result.codedWarnings = step.warnings
             }

@@ -1,7 +1,10 @@
 // Routes that list current incidents, and acknowledge or silence them.
 
 internal import API
+internal import Gossip
+internal import Manifests
 internal import MemberAPI
+internal import Membership
 internal import Messages
 internal import Operations
 internal import Vocabulary
@@ -34,15 +37,23 @@ struct IncidentRoutes: RouteGroup {
             return own.listing(of: own.items.map(SilenceView.init))
         }
         Route(Endpoints.addSilence, .to(.silenceIncidents)) { request in
-            SilenceView(
-                try await operations.messages.silence(
-                    request.body.subject,
-                    from: request.body.start,
-                    for: request.body.quiet.length ?? .seconds(3_600),
-                    reason: request.body.quiet.reason,
-                    as: caller(request)
-                )
+            let selector = JobSelector(list: request.body.subject.truncated(to: 1_000))
+            let jobs = try await master.editor.candidates(for: [selector], in: request.tenant)
+            let silence = try await operations.messages.silence(
+                request.body.subject,
+                from: request.body.start,
+                for: request.body.quiet.length ?? .seconds(3_600),
+                reason: request.body.quiet.reason,
+                as: caller(request)
             )
+            var view = SilenceView(silence)
+            view.selection = SelectionView(of: selector, among: jobs)
+            let others = master.gossip.members.map(\.name.text) + Incident.fixedSubjects
+            let idle = selector.idleTerms(among: jobs + others.map { .init($0) })
+            if !idle.isEmpty {
+                view.warnings = [Reasons.warnings.selectsNothing(idle.map(\.description)).text]
+            }
+            return view
         }
         Route(Endpoints.endSilence, .to(.silenceIncidents)) { request in
             SilenceView(try await operations.messages.endSilence(request.path, as: caller(request)))

@@ -12,6 +12,7 @@ internal import Vocabulary
 struct GatedFeature: Sendable {
     private static let newNames =
         "fill_names, the local time in a template, or a timer in a message"
+    static let newTerms = "a wildcard other than a final *, label:, owner: or !"
 
     /// The features in the order in which they are checked, except for ``poolRate``.
     static let all: [Self] = [
@@ -43,6 +44,9 @@ struct GatedFeature: Sendable {
             let texts = JSON.parseIfValid($0)?.allStrings ?? []
             return texts.compactMap { text in ifValid { try MessageTemplate.parse(text) } }
                 .flatMap(\.runVariables).contains(where: \.isNewInMessages)
+        },
+        Self(feature: .jobSelectors, name: newTerms, kind: .policy) {
+            !PolicySpec(lenient: JSON.parseIfValid($0)?["spec"] ?? .null).selector.hasOnlyPrefixes
         },
         Self(feature: .applySets, name: "an apply set") { ObjectDocument.applySet(of: $0) != nil },
         Self(

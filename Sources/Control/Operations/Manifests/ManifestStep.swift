@@ -16,6 +16,8 @@ package struct ManifestStep: Equatable, Sendable {
     package internal(set) var warnings: [Reason]
     /// The schedule preview, for a job that changes and has a schedule.
     package internal(set) var preview: ScheduleView?
+    /// The jobs that a changed policy selects, unless it is for all.
+    package internal(set) var selection: SelectionView?
     /// The write to commit; `nil` for an unchanged object and for tenant settings.
     var edit: ObjectEdit?
 

@@ -49,7 +49,7 @@ package final class MessageProblems: Catalogue {
     )
     package let silenceSubjectWrong = PlainSentence(
         "silence-subject-wrong",
-        "expected a job or node name, or a name prefix followed by *"
+        "expected names or patterns of jobs or nodes, separated by commas, in at most 1000 bytes"
     )
     package let silenceDurationInvalid = PlainSentence(
         "silence-term-wrong",

@@ -3,6 +3,7 @@
 package import API
 internal import Documents
 internal import Fields
+internal import Gossip
 internal import JobList
 internal import LockLease
 package import Messages
@@ -152,10 +153,13 @@ package struct MessageService: OperationService {
     ) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
-        guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
+        var silence = Silence(subject: subject)
+        guard subject.utf8.count <= 1_000, !silence.selector.included.isEmpty else {
             throw .field("subject", Problems.messages.silenceSubjectWrong())
         }
-        var silence = Silence(subject: subject)
+        if subject.contains(",") || !silence.selector.hasOnlyPrefixes {
+            try editor.requireSupport(for: .jobSelectors)
+        }
         if let start, start > clock.now {
             try editor.requirePlannable(start, for: subject)
             silence.start = start

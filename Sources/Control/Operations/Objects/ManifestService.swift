@@ -51,6 +51,7 @@ package struct ManifestService: OperationService {
             var steps = try await reader.steps(of: manifests)
             steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
             try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
+            try await describePolicies(in: &steps, tenant: caller.tenant)
             try await renames.completeRenames(in: &steps, as: caller)
             let edits = steps.compactMap(\.edit)
             let revision = try await commit(edits, reader.settings, as: caller, intent)

@@ -24,9 +24,8 @@ struct JobNameReferences {
             warnings.append(reasons.addressChanges(old, new))
         }
         for silence in silences {
-            guard let pattern = silence.subject else { continue }
-            let isSilenced = new.matchesPattern(pattern)
-            guard isSilenced != old.matchesPattern(pattern) else { continue }
+            let isSilenced = silence.selector.matches(.init(new, spec))
+            guard isSilenced != silence.selector.matches(.init(old, spec)) else { continue }
             warnings.append(reasons.changesSilence(silence.id, isSilenced))
         }
         if incidents.contains(where: { $0.topic.job?.name == old }) {

@@ -22,10 +22,10 @@ struct PolicyCoverage {
 
     /// The new names of the jobs that the policy selects only by their old names, sorted.
     func namesLost(by renames: JobRenames) -> [String] {
-        let patterns = patterns
+        let selector = JobSelector(patterns)
         return renames.newNames.filter { old, new in
-            patterns.contains(where: old.matchesPattern)
-                && !patterns.contains(where: new.matchesPattern)
+            selector.matches(.init(old)) && !selector.matches(.init(new))
+                && !selector.excludes(.init(new))
         }.values.sorted()
     }
 

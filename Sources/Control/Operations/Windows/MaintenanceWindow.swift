@@ -27,6 +27,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
     package var id = ""
     var tenant = ""
     var plan = WindowRequest()
+    /// The jobs that labels or owners selected when it was planned, since those may change.
+    var selectedJobs: Set<String>?
     var author = ""
     /// The number of starts that the window skips.
     var starts = 0
@@ -54,7 +56,11 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return Pause([part], since: span.lowerBound)
     }
 
-    func covers(_ job: String) -> Bool { plan.jobs.contains(where: job.matchesPattern) }
+    var selector: JobSelector { JobSelector(plan.jobs) }
+
+    func covers(_ job: String) -> Bool {
+        selectedJobs?.contains(job) ?? selector.matches(.init(job))
+    }
 
     func state(at now: Instant) -> WindowView.State {
         if now < span.upperBound { return now < span.lowerBound ? .planned : .open }
@@ -96,6 +102,11 @@ extension MaintenanceWindow: Document {
         Field(stored: "tenant", \.tenant, .anyText).markedRequired,
         Field(stored: "plan", \.plan, .document(defaults: .blank)).markedRequired,
         Field(stored: "by", \.author, .anyText).markedRequired,
+        Field(
+            stored: "jobs",
+            \.selectedJobs,
+            Format.anyStrings.mapped({ Set($0) }, back: { $0.sorted() })
+        ),
         Field(stored: "starts", \.starts, .anyInteger),
         Field(stored: "silences", \.silences, .anyStrings),
         Field(stored: "behind", \.pendingJobs, .anyStrings),

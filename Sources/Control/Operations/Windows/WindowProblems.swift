@@ -10,13 +10,13 @@ extension Problems {
 package final class WindowProblems: Catalogue {
     package let namesWrong = Sentence<Int>(
         "window-names-wrong",
-        "list 1 to {limit} job names; a trailing * matches any suffix"
+        "list 1 to {limit} names, patterns, labels or owners of jobs"
     )
     package let nameUnmatched = ProblemType<String>(
         "window-name-idle",
         .notFound,
         "No job matches {name}.",
-        hint: "A trailing * matches any suffix. To see all jobs: rota job list"
+        hint: "A * matches any text. To see all jobs: rota job list"
     )
     package let tooLong = Sentence<Int>(
         "window-too-long",

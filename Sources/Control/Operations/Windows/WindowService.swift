@@ -81,14 +81,11 @@ package struct WindowService: OperationService {
         return window.view(at: now)
     }
 
-    /// The jobs that currently match the name patterns of `window`.
+    /// The names of the jobs that `window` covers.
     func jobNames(of window: MaintenanceWindow) async throws(Problem) -> [String] {
-        try await editor.catchUp()
-        var names: [String] = []
-        try await editor.replica.forEach(.job, in: window.tenant) { record in
-            if window.covers(record.key.name) { names.append(record.key.name) }
-        }
-        return names
+        let selector = window.selectedJobs == nil ? window.selector : JobSelector(["*"])
+        return try await editor.candidates(for: [selector], in: window.tenant)
+            .filter { window.selectedJobs?.contains($0.name) ?? selector.matches($0) }.map(\.name)
     }
 
     /// Validates the window and, unless it is a dry run, stores it with its pauses and silences.
@@ -98,7 +95,7 @@ package struct WindowService: OperationService {
         _ intent: Intent
     ) async throws(Problem) -> WindowView {
         var window = wanted
-        let records = try await jobs(toPauseBy: window)
+        let records = try await jobs(toPauseBy: &window)
         let moment = await clock.timestamp()
         window.plan.from = try beginning(of: window.plan, at: moment)
         var warnings: [Reason] = []
@@ -143,30 +140,38 @@ package struct WindowService: OperationService {
     }
 
     /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
-    private func jobs(toPauseBy window: MaintenanceWindow) async throws(Problem) -> [ObjectRecord] {
+    private func jobs(
+        toPauseBy window: inout MaintenanceWindow
+    ) async throws(Problem) -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
             throw .field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
         }
-        try await editor.catchUp()
+        let selector = window.selector
+        try editor.requireSupport(for: selector, of: window.id)
+        let jobs = try await editor.candidates(for: [selector], in: window.tenant)
+        let names = Set(jobs.filter(selector.matches).map(\.name))
+        let idle = selector.idleTerms(among: jobs).first?.description
+        if let text = idle ?? (names.isEmpty ? window.plan.jobs.joined(separator: " ") : nil) {
+            throw Problems.windows.nameUnmatched(text.truncated(to: 200).sanitized)
+        }
+        if !selector.isByName { window.selectedJobs = names }
         var records: [ObjectRecord] = []
         var budget = CommitBudget()
         var fits = true
         try await editor.replica.forEach(.job, in: window.tenant) { record in
-            guard fits, window.covers(record.key.name) else { return }
+            guard fits, names.contains(record.key.name) else { return }
             fits = budget.spend(record.body.count, replacing: record)
             records.append(record)
         }
         guard fits else { throw Problems.windows.tooLarge() }
-        for name in window.plan.jobs
-        where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
-            throw Problems.windows.nameUnmatched(name.truncated(to: 200).sanitized)
-        }
         return records
     }
 
     private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
         guard window.plan.silencesAlerts else { return [] }
-        let subjects = Set(window.plan.jobs).sorted()
+        // Earlier releases read only one term in a silence, but an exclusion needs the others.
+        let terms = Set(window.plan.jobs).sorted()
+        let subjects = window.selector.excluded.isEmpty ? terms : [terms.joined(separator: ",")]
         try await editor.requireCapacity(forSilences: subjects.count, in: window.tenant)
         return subjects.map { subject in
             var silence = Silence(subject: subject)

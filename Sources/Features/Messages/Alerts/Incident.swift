@@ -64,6 +64,8 @@ package struct Incident: Equatable, Sendable {
     package static let notifierSubject = "courier"
     /// The subject of the incident raised when events were removed before the notifier read them.
     package static let eventsSubject = "run events"
+    /// The subjects that are not the name of an object or a member.
+    package static let fixedSubjects = [storeSubject, nodesSubject, notifierSubject, eventsSubject]
 
     package private(set) var id: String
     package private(set) var topic: Topic
@@ -181,6 +183,11 @@ package struct Incident: Equatable, Sendable {
         String(
             Message.id(of: [topic.tenant, topic.kind.rawValue, topic.subject] + more).prefix(14)
         )
+    }
+
+    /// The job as selectors see it; for other subjects, only the name is set.
+    package var candidate: JobSelector.Candidate {
+        JobSelector.Candidate(topic.subject, labels: labels, owner: self[.owner])
     }
 
     /// Whether the incident is flapping: the problem came back soon after a recovery.
@@ -357,12 +364,5 @@ extension Incident.Listener: Document {
 
     fileprivate static func list(since: Instant) -> Format<[Self]> {
         .list(of: .document(defaults: Self(address: .blank, policy: "", since: since)), count: .max)
-    }
-}
-
-extension String {
-    /// Whether the string matches `pattern`, in which a trailing `*` matches any suffix.
-    package func matchesPattern(_ pattern: String) -> Bool {
-        pattern.hasSuffix("*") ? hasPrefix(pattern.dropLast()) : self == pattern
     }
 }

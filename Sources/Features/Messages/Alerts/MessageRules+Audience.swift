@@ -52,7 +52,7 @@ extension MessageRules {
     ) -> some Sequence<Policy> {
         (policies[job.tenant] ?? []).lazy.filter {
             $0.kinds.contains(.failed)
-                && $0.spec.covers(job: job.name, owner: owner, labels: labels)
+                && $0.selector.matches(.init(job.name, labels: labels, owner: owner))
         }
     }
 

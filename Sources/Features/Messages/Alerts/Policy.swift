@@ -18,6 +18,7 @@ package struct Policy: Sendable {
     package let created: Instant
     package let kinds: Set<Incident.Kind>
     let spec: PolicySpec
+    let selector: JobSelector
     let levels: [Level]
 
     init(_ name: String, _ spec: PolicySpec, created: Instant) {
@@ -25,6 +26,7 @@ package struct Policy: Sendable {
         self.spec = spec
         self.created = created
         kinds = Set(spec.kinds)
+        selector = spec.selector
         let first = PolicySpec.Escalation(recipients: spec.recipients)
         levels = ([first] + spec.escalations).map {
             Level(wait: $0.wait, channel: $0.channel ?? spec.channel, recipients: $0.recipients)
@@ -40,7 +42,7 @@ package struct Policy: Sendable {
         guard topic.kind.isOfJob else { return true }
         let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
         if let threshold, now < incident.since + threshold { return false }
-        return spec.covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
+        return selector.matches(incident.candidate)
     }
 
     /// Whether the policy subscribes to individual run outcomes such as `notice`.

@@ -22,7 +22,7 @@ package struct PolicySpec: Equatable, Sendable {
     /// A template's name or inline spec, or `nil` for the default wording.
     package var template: Value?
     var showsOutput = true
-    /// Job name patterns, or `nil` to match every job.
+    /// The terms of a ``JobSelector``, or `nil` to match every job.
     package var jobs: [String]?
     var owner: String?
     var labels: [String] = []
@@ -101,8 +101,7 @@ extension PolicySpec: Document {
             "jobs",
             \.jobs,
             .names(count: jobLimit),
-            help:
-                "Only the jobs with one of these names, where a trailing `*` matches any suffix.",
+            help: "Only these jobs. " + JobSelector.help,
             example: "billing/*"
         ),
         Field("owner", \.owner, .shortText, help: "Only the jobs of this owner.", example: "ada"),
@@ -255,11 +254,15 @@ extension PolicySpec {
         return .object(fields)
     }
 
-    /// Whether a job with this name, owner and labels matches the policy's selectors.
-    func covers(job name: String, owner: String?, labels: [String]) -> Bool {
-        (self.owner == nil || self.owner == owner) && self.labels.allSatisfy(labels.contains)
-            && jobs?.contains(where: name.matchesPattern) != false
+    /// The jobs that meet all of `jobs`, `owner` and `labels`.
+    package var selector: JobSelector {
+        var selector = JobSelector(jobs ?? ["*"])
+        selector.required = labels.map { .label($0) } + (owner.map { [.owner($0)] } ?? [])
+        return selector
     }
+
+    /// Whether the policy is for some jobs only.
+    package var selectsJobs: Bool { jobs != nil || owner != nil || !labels.isEmpty }
 
     /// The index of the default policy created by release 0.2.0, which misses newer incident kinds;
     /// `nil` if there is none, or another policy alerts on store outages.

@@ -7,7 +7,7 @@ package import Vocabulary
 package struct Silence: Equatable, Sendable {
     package var id = ""
     package var tenant = ""
-    /// The names of the silenced jobs or members; a trailing `*` matches any suffix.
+    /// The silenced jobs or members, as the terms of a selector with commas between them.
     package var subject: String?
     /// The id of the acknowledged incident, if this is an acknowledgement.
     package var incident: String?
@@ -24,12 +24,22 @@ package struct Silence: Equatable, Sendable {
         self.incident = incident
     }
 
+    /// The selector in ``subject``, which is empty for an acknowledgement.
+    package var selector: JobSelector { JobSelector(list: subject ?? "") }
+
+    private func selects(_ incident: Incident) -> Bool {
+        // "All but this job" must not silence the nodes and the store too.
+        let isOnlyExcluding = subject?.split(separator: ",").allSatisfy { $0.trimmed.first == "!" }
+        if isOnlyExcluding == true, !incident.topic.kind.isOfJob { return false }
+        return subject == incident.topic.subject || selector.matches(incident.candidate)
+    }
+
     /// Whether this silence suppresses alerts for `incident` at `now`.
     package func covers(_ incident: Incident, at now: Instant) -> Bool {
         guard start ?? now <= now, now < until, tenant == incident.topic.tenant else {
             return false
         }
-        if subject.map(incident.topic.subject.matchesPattern) == true { return true }
+        if subject != nil, selects(incident) { return true }
         if let since, since < incident.lastCauseAt ?? since { return false }
         // All "no node is alive" incidents share one id, so they must also match by time.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {

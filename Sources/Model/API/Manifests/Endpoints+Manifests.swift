@@ -93,6 +93,7 @@ package struct AppliedView: PayloadStruct {
         package var action = OpenEnum(Manifest.Action.unchanged)
         package var diff: [String] = []
         package var preview: ScheduleView?
+        package var selection: SelectionView?
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
 
@@ -108,6 +109,7 @@ package struct AppliedView: PayloadStruct {
                 \.preview,
                 "A schedule preview, for the first 20 changed jobs and any job with schedule notes."
             ),
+            .optional("jobs", \.selection, "For a changed policy: the jobs that it selects."),
             .warnings(\.warnings),
             .coded("warnings", \.codedWarnings),
         ])

@@ -214,6 +214,8 @@ extension IncidentView {
 @dynamicMemberLookup
 package struct SilenceView: PayloadStruct {
     private var record = Silence()
+    package var selection: SelectionView?
+    package var warnings: [String] = []
 
     package init() {}
 
@@ -238,6 +240,8 @@ package struct SilenceView: PayloadStruct {
         .always("until", \.record.until, "When the silence ends."),
         .always("by", \.record.author, "The user who created the silence.", as: "ada"),
         .always("reason", \.record.reason, "The reason for the silence.", as: "moving the disk"),
+        .optional("jobs", \.selection, "For a new silence: the jobs that it selects."),
+        .defaulted("warnings", \.warnings, "For a new silence: its terms that match nothing."),
     ])
 }
 
@@ -269,7 +273,7 @@ package struct SilenceRequest: PayloadStruct {
             .defaulted(
                 "subject",
                 \.subject,
-                "A job or node name; a trailing `*` matches any suffix.",
+                "The jobs or nodes, separated by commas. " + JobSelector.help,
                 as: "etl/*"
             ),
             .optional(

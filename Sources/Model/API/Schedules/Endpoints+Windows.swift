@@ -47,7 +47,7 @@ package struct WindowRequest: PayloadStruct {
     package var silencesAlerts = false
 
     package static let table = FieldTable<Self>([
-        .always("jobs", \.jobs, "Job names; a trailing `*` matches any suffix.", as: ["db/*"]),
+        .always("jobs", \.jobs, "The jobs. " + JobSelector.help, as: ["db/*"]),
         .optional("from", \.from, "When the window begins, within a year; now by default."),
         .always(
             "until",

@@ -1,0 +1,43 @@
+// Says which jobs a saved policy selects, and whether it will have the effect that was meant.
+
+internal import API
+internal import Documents
+internal import Fields
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Vocabulary
+
+extension ManifestService {
+    /// Adds the selected jobs and the warnings to each of `steps` that saves a policy.
+    ///
+    /// - Complexity: O(jobs of the tenant) for each such policy that is not for all jobs.
+    func describePolicies(in steps: inout [ManifestStep], tenant: String) async throws(Problem) {
+        let saved = steps.indices.compactMap { index in
+            steps[index].edit.flatMap(PolicySpec.init).map { (index: index, spec: $0) }
+        }.filter(\.spec.selectsJobs)
+        guard !saved.isEmpty else { return }
+        let jobs = try await editor.candidates(
+            for: saved.map(\.spec.selector),
+            in: tenant,
+            after: steps.compactMap(\.edit)
+        )
+        for (index, policy) in saved {
+            let selection = SelectionView(of: policy.selector, among: jobs)
+            steps[index].selection = selection
+            let idle = policy.selector.idleTerms(among: jobs).map(\.description.forDisplay)
+            if selection.count == 0 || !idle.isEmpty {
+                steps[index].warnings.append(Reasons.warnings.selectsNothing(idle))
+            }
+        }
+    }
+}
+
+extension PolicySpec {
+    /// The policy that `edit` saves, if it saves one.
+    fileprivate init?(_ edit: ObjectEdit) {
+        guard edit.key.kind == .policy, let body = edit.body else { return nil }
+        self.init(lenient: JSON.parseIfValid(body)?[.spec] ?? .null)
+    }
+}
