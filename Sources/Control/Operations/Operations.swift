@@ -56,6 +56,7 @@ package struct Operations: OperationService {
     package var backups: BackupService { BackupService(editor: editor) }
     package var calendars: CalendarService { CalendarService(editor: editor) }
     package var drains: DrainService { DrainService(editor: editor) }
+    package var edits: EditService { EditService(editor: editor) }
     package var holds: HoldService { HoldService(editor: editor) }
     package var foreignJobs: ForeignJobService { ForeignJobService(editor: editor) }
     package var jobs: JobService { JobService(editor: editor) }

@@ -277,6 +277,17 @@ package final class WarningReasons: Catalogue {
         are kept, write timers.keep
         """
     )
+    package let variableNotExpanded = Sentence<String, String>(
+        "variable-not-expanded",
+        """
+        the variable {name} contains {text}, which is passed on as it is; write the value out, or \
+        export it in the command
+        """
+    )
+    package let variableKeepsQuotes = Sentence<String>(
+        "variable-keeps-quotes",
+        "the quotation marks in the variable {name} are part of its value; you may not want them"
+    )
     package let linesHideFailure = PlainSentence(
         "lines-hide-failure",
         """

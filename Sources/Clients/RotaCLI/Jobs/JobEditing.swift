@@ -113,30 +113,14 @@ struct JobEditing: CommandHandler {
             try await Timers(session: session).warnOfDeleting(name)
         }
         try session.confirm("Delete \(Self.noun.titles(names))")
-        // Skip the dry run for jobs with selected dependents: it fails until those are deleted.
-        for (name, job) in jobs where jobs.count > 1 && !dependencies.contains(name) {
-            try await Self.noun.dryRunDelete(name, version: job.head.version, session)
+        let byName = Dictionary(uniqueKeysWithValues: jobs)
+        let ordered = DeletionOrder.of(names, after: after).compactMap { name in
+            byName[name].map { (name, $0) }
         }
-        var report = ChangeReport(of: names.count, session)
-        defer { report.finish() }
-        for name in DeletionOrder.of(names, after: after) {
-            let seen = confirmed[name] ?? AnyObjectView()
-            var version = seen.head.version
-            if dependencies.contains(name) {
-                // Deleting a dependent bumped this job's version. A concurrent edit still
-                // conflicts.
-                let current = try await session.job(name)
-                if current.head.uid == seen.head.uid, current.spec.value == seen.spec {
-                    version = current.head.version
-                }
-            }
-            let change = try await api.change(Endpoints.deleteJob(name), ifVersion: version)
-            report.add(Self.noun.title(name), "deleted", change)
-            if names.count == 1, format.isForPeople {
-                session.printNote(
-                    "  To restore it within 7 days: rota job rollback \(name) \(version)"
-                )
-            }
-        }
+        try await Self.noun.delete(ordered, used: dependencies, session)
+        guard jobs.count == 1, let (name, job) = jobs.first, format.isForPeople else { return }
+        session.printNote(
+            "  To restore it within 7 days: rota job rollback \(name) \(job.head.version)"
+        )
     }
 }

@@ -38,8 +38,8 @@ struct PauseCommands: CommandHandler {
         guard body.start == nil || body.until != nil else {
             throw .usage("A pause with --from needs an end. Give --until or --for")
         }
-        let request = { Endpoints.pauseJob($0, body: body) }
-        let jobs = try await changeEach(by: request) { job in
+        let request = { Endpoints.pauseJob($0, query: $1, body: body) }
+        let jobs = try await changeAll(by: request, or: { $0.pause = body }) { job in
             let status = job.status
             let held = status.blockedJobs.map { "; this affects \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
@@ -86,14 +86,16 @@ struct PauseCommands: CommandHandler {
         body.cancelsPlanned = given.has(Self.planned)
         let isContinuing = given.has(Self.continuing)
         let printsOutcome = format.isForPeople && session.settings.verbosity != .quiet
-        var before: JobView?
-        func request(_ name: String) async -> EndpointRequest<JobView> {
+        var before: [String: JobView] = [:]
+        func request(_ name: String, _ query: DryRunQuery) async -> EndpointRequest<JobView> {
             // The response does not say whether the job was paused, so read the job first.
-            if printsOutcome { before = await ifAvailable { try await session.job(name).content } }
-            return Endpoints.resumeJob(name, body: body)
+            if printsOutcome {
+                before[name] = await ifAvailable { try await session.job(name).content }
+            }
+            return Endpoints.resumeJob(name, query: query, body: body)
         }
         func missedReason(_ job: JobView) -> String? {
-            guard let reason = body.reason, let old = before?.status,
+            guard let reason = body.reason, let old = before[job.head.name]?.status,
                 old.pause?.reason == job.status.pause?.reason,
                 old.pause?.parts.count == job.status.pause?.parts.count,
                 old.plannedPauses.count == job.status.plannedPauses.count
@@ -102,7 +104,11 @@ struct PauseCommands: CommandHandler {
             let rest = job.status.pause.map { "; it is still paused: \($0.reasons)" } ?? ""
             return "has no \(kind) pause with the reason \(reason.quoted)\(rest)"
         }
-        let jobs = try await changeEach(by: request, whyUnchanged: missedReason) { job in
+        let jobs = try await changeAll(
+            by: request,
+            or: { $0.resume = body },
+            whyUnchanged: missedReason
+        ) { job in
             let status = job.status
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
@@ -110,7 +116,7 @@ struct PauseCommands: CommandHandler {
                 status.plannedPauses.isEmpty
                 ? "" : "; it has \(plannedText), which you can cancel with --planned"
             if let pause = status.pause { return "is paused: \(pause.reasons)" }
-            let isUnchanged = before?.head.revision == job.head.revision
+            let isUnchanged = before[job.head.name]?.head.version == job.head.version
             return (isUnchanged ? "was not paused" : "resumed") + rest
         }
         for job in jobs {
@@ -122,8 +128,8 @@ struct PauseCommands: CommandHandler {
     }
 
     func reopen() async throws(Failure) {
-        let request = { Endpoints.reopenJob($0) }
-        _ = try await changeEach(by: request) { job in
+        let request = { Endpoints.reopenJob($0, query: $1) }
+        _ = try await changeAll(by: request, or: nil) { job in
             let next = job.status.next.map { "; it runs next at \(times.absolute($0))" } ?? ""
             let isDecided = job.status.codedWarnings.contains {
                 $0.code == Reasons.warnings.decidedAhead.code
@@ -233,26 +239,52 @@ struct PauseCommands: CommandHandler {
         }
     }
 
-    /// Sends `request` for each selected job, and reports each result using `describe`.
+    /// Changes all selected jobs or none, and reports each result using `describe`.
     ///
-    /// In output for people, a text from `whyUnchanged` replaces the report of success.
-    private func changeEach(
-        by request: (String) async -> EndpointRequest<JobView>,
+    /// `request` changes one job, and `edit` says the same for a commit of several. In output for
+    /// people, a text from `whyUnchanged` replaces the report of success.
+    private func changeAll(
+        by request: (String, DryRunQuery) async -> EndpointRequest<JobView>,
+        or edit: ((inout EditsRequest.Item) -> Void)?,
         whyUnchanged: (JobView) -> String? = { _ in nil },
         describe: (JobView) -> String
     ) async throws(Failure) -> [JobView] {
         let names = try await Self.noun.chosenNames(session)
+        let batch = ObjectBatch(noun: Self.noun, names: names, session: session)
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         var jobs: [JobView] = []
-        for name in names {
-            let change = try await api.change(request(name))
-            if format.isForPeople, let why = whyUnchanged(change.response.content) {
-                session.print("= \(Self.noun.title(name)) \(why)".sanitized + "\n")
+        func add(_ job: JobView, _ change: Changed<JobView>) {
+            let title = Self.noun.title(job.head.name)
+            if format.isForPeople, let why = whyUnchanged(job) {
+                session.print("= \(title) \(why)".sanitized + "\n")
             } else {
-                report.add(Self.noun.title(name), describe(change.response.content), change)
+                report.add(title, describe(job), change)
             }
-            jobs.append(change.response.content)
+            jobs.append(job)
+        }
+        // Only the response about a single job says what else its pause affects.
+        var previews: [Encoded<JobView>] = []
+        if names.count > 1 {
+            try await batch.checkAll { name throws(Failure) in
+                previews.append(
+                    try await api.change(request(name, DryRunQuery(isDryRun: true))).response
+                )
+            }
+        }
+        if let edit, let together = try await batch.commit(edit) {
+            for preview in previews {
+                let now =
+                    format.isForPeople
+                    ? nil : await ifAvailable { try await session.job(preview.head.name) }
+                add(preview.content, Changed(response: now ?? preview, revision: together.revision))
+            }
+            return jobs
+        }
+        try await batch.oneByOne { _ in
+        } changing: { name throws(Failure) in
+            let change = try await api.change(request(name, DryRunQuery()))
+            add(change.response.content, change)
         }
         return jobs
     }

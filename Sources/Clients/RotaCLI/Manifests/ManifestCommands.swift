@@ -163,7 +163,7 @@ extension AppliedView {
     }
 
     /// Formats the plan as `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `= 41 unchanged`.
-    fileprivate func text(_ styler: Styler) -> String {
+    func text(_ styler: Styler) -> String {
         let width = results.map(\.title.count).max() ?? 0
         var text = ""
         for result in results {

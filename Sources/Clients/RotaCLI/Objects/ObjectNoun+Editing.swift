@@ -118,32 +118,121 @@ extension ObjectNoun {
             names[index] = try await session.bareName(names[index], of: .object(kind))
         }
         let objects = try await objects(calledBy: names, session)
-        var report = ChangeReport(of: objects.count, session)
-        defer { report.finish() }
-        for (name, seen) in objects {
-            // Editing a related object may have bumped this one's version without changing its
-            // spec.
-            let now = name == objects.first?.name ? seen : try await session.object(kind, name)
-            let object = now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen
+        var seen: [String: (object: Object, patch: Value)] = [:]
+        for (name, object) in objects {
             let own = kind == .job ? session.resolvingTimes(in: patch, of: object.spec) : patch
-            let whole = patching.completing(own, by: edits, of: object.spec)
-            let change = try await session.writer(kind, name).patch(object, with: whole)
-            report.add(title(name), "changed", change)
-            session.printWarnings(in: change.response.value, about: title(name))
-            if kind == .job { session.warnOfDisplayZone(in: own, of: object.spec, named: name) }
+            seen[name] = (object, patching.completing(own, by: edits, of: object.spec))
         }
+        try await self.patch(
+            ObjectBatch(noun: self, names: objects.map(\.name), session: session),
+            seen
+        )
+        for (name, object) in objects where kind == .job {
+            session.warnOfDisplayZone(in: seen[name]?.patch ?? patch, of: object.spec, named: name)
+        }
+    }
+
+    private func patch(
+        _ batch: ObjectBatch,
+        _ seen: [String: (object: Object, patch: Value)]
+    ) async throws(Failure) {
+        let session = batch.session
+        let together = try await batch.commit {
+            ($0.version, $0.patch) = (seen[$0.name]?.object.head.version, seen[$0.name]?.patch)
+        }
+        if let together { return try await report(together, of: batch, seen.mapValues(\.object)) }
+        var report = ChangeReport(of: batch.names.count, session)
+        defer { report.finish() }
+        try await batch.oneByOne { name throws(Failure) in
+            guard let (object, patch) = seen[name] else { return }
+            try await session.writer(kind, name).check(object, with: patch)
+        } changing: { name throws(Failure) in
+            guard let (former, patch) = seen[name] else { return }
+            let object = name == batch.names.first ? former : try await refreshed(former, session)
+            let change = try await session.writer(kind, name).patch(object, with: patch)
+            report.add(title(name), "changed", change)
+            session.printWarnings(
+                in: change.response.value,
+                about: title(name),
+                besides: object.value
+            )
+        }
+    }
+
+    /// Prints the difference that one commit has made; programs get the objects as they now are.
+    private func report(
+        _ change: Changed<AppliedView>,
+        of batch: ObjectBatch,
+        _ seen: [String: Object]
+    ) async throws(Failure) {
+        let session = batch.session
+        var applied = change.response.content
+        if session.settings.format.isForPeople {
+            if session.settings.verbosity != .quiet {
+                session.printWrapped(applied.text(session.settings.styler), indent: 6)
+            }
+            session.report("\(applied.changed.count.counted(word)) changed", change, as: [])
+        } else {
+            var report = ChangeReport(of: batch.names.count, session)
+            for name in batch.names {
+                let now = await ifAvailable { try await session.object(kind, name) }
+                report.add("", object: now?.value ?? .null, as: title(name))
+            }
+            report.finish()
+        }
+        for (index, result) in applied.results.enumerated() where kind == .job {
+            guard let set = seen[result.name]?.head.applySet else { continue }
+            applied.results[index].warnings.append(Reasons.warnings.setMayUndo(set).text)
+        }
+        applied.printWarnings(session)
+    }
+
+    /// Returns `seen` with its present version, if only an edit of a related object has raised that.
+    private func refreshed(_ seen: Object, _ session: Session) async throws(Failure) -> Object {
+        let now = try await session.object(kind, seen.head.name)
+        return now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen
     }
 
     func remove(_ session: Session) async throws(Failure) {
         let objects = try await objects(calledBy: session.invocation.values(names), session)
         try session.confirm("Delete \(titles(objects.map(\.name)))")
-        // Do a dry run first, so that nothing is deleted if any object is in use.
-        for (name, object) in objects where objects.count > 1 {
-            try await dryRunDelete(name, version: object.head.version, session)
-        }
+        try await delete(objects, session)
+    }
+
+    /// Deletes all of `objects` or none; `used` names those that an earlier one of them uses.
+    func delete(
+        _ objects: [(name: String, object: Object)],
+        used: Set<String> = [],
+        _ session: Session
+    ) async throws(Failure) {
+        let seen = Dictionary(uniqueKeysWithValues: objects)
+        let batch = ObjectBatch(noun: self, names: objects.map(\.name), session: session)
         var report = ChangeReport(of: objects.count, session)
         defer { report.finish() }
-        for (name, object) in objects {
+        let together = try await batch.commit {
+            ($0.version, $0.deletes) = (seen[$0.name]?.head.version, true)
+        }
+        if let together {
+            for name in batch.names {
+                let deleted = modified(DeletedView(name: name)) {
+                    $0.revision = together.response.revision
+                }
+                report.add(
+                    "\(title(name)) deleted",
+                    revision: together.revision,
+                    object: deleted.value,
+                    as: title(name)
+                )
+            }
+            return
+        }
+        try await batch.oneByOne { name throws(Failure) in
+            // Its dry run would fail until the others are deleted.
+            guard let object = seen[name], !used.contains(name) else { return }
+            try await dryRunDelete(name, version: object.head.version, session)
+        } changing: { name throws(Failure) in
+            guard let former = seen[name] else { return }
+            let object = used.contains(name) ? try await refreshed(former, session) : former
             let deletion = Endpoints.objects(of: kind).delete(name)
             let change = try await session.api.change(deletion, ifVersion: object.head.version)
             report.add(title(name), "deleted", change)
@@ -153,7 +242,11 @@ extension ObjectNoun {
     /// Does a dry run of deleting the object, and throws if the deletion would fail.
     ///
     /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
-    func dryRunDelete(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
+    private func dryRunDelete(
+        _ name: String,
+        version: Int64,
+        _ session: Session
+    ) async throws(Failure) {
         let dryRun = Endpoints.objects(of: kind).delete(name, query: DryRunQuery(isDryRun: true))
         _ = try await session.api.change(dryRun, ifVersion: version)
     }

@@ -30,6 +30,21 @@ struct ObjectWriter {
         return try await send(request, over: seen)
     }
 
+    /// Throws if ``patch(_:with:)`` would fail, and changes nothing.
+    func check(_ seen: Object, with patch: Value) async throws(Failure) {
+        let dryRun = DryRunQuery(isDryRun: true)
+        guard kind == .job else {
+            let manifest = Manifest(.object(kind), name: name, spec: seen.spec.patched(by: patch))
+            _ = try await session.apply(
+                [manifest.encoded],
+                query: ApplyQuery { $0.dryRun = dryRun }
+            )
+            return
+        }
+        let request = Endpoints.patchJob(name, query: dryRun, body: SpecRequest(SpecTree(patch)))
+        _ = try await session.api.change(request, ifVersion: seen.head.version)
+    }
+
     /// Creates the object, failing if another client has just created it.
     func add(_ spec: Value) async throws(Failure) -> Change {
         try await create { version async throws(Failure) in try await save(spec, basedOn: version) }

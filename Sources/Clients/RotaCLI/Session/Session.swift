@@ -71,13 +71,20 @@ package struct Session: Sendable {
     }
 
     /// Prints the schedule preview and the warnings in the status of `object`, named `title`.
-    func printWarnings(in object: Value, about title: String) {
+    func printWarnings(in object: Value, about title: String, besides former: Value? = nil) {
         let status = object[JobView.name(of: \.status)]
         if let preview = status?[JobView.Status.name(of: \.preview)] {
             printPreview(ScheduleView(lenient: preview))
         }
-        let warnings = status?[JobView.Status.name(of: \.warnings)]
-        printWarnings(warnings?.allStrings ?? [], about: title)
+        func warnings(of object: Value?) -> [String] {
+            object?[JobView.name(of: \.status)]?[JobView.Status.name(of: \.warnings)]?.allStrings
+                ?? []
+        }
+        // What the object had before this edit is not repeated.
+        printWarnings(
+            warnings(of: object).filter { !warnings(of: former).contains($0) },
+            about: title
+        )
     }
 
     /// Prints the master's `warnings` about the object named `title`.

@@ -1,16 +1,30 @@
-// The route behind `rota apply`, which creates, updates and prunes objects to match manifests.
+// The routes behind `rota apply`, and behind the commands that edit several objects.
 
 internal import API
+internal import JobList
 internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/apply`, which applies all manifests atomically as one revision.
+/// `POST /v1/apply` and `/v1/edits`, which change many objects atomically as one revision.
 struct ApplyRoutes: RouteGroup {
     let master: MasterContext
 
-    var routes: [Route] { Route(Endpoints.apply, .to(.applyManifests), replying: apply) }
+    var routes: [Route] {
+        Route(Endpoints.apply, .to(.applyManifests), replying: apply)
+        Route(Endpoints.edit, .to(.pauseJob)) { request in
+            let written = try await operations.edits.edit(
+                request.body.items,
+                as: caller(request),
+                try request.intent()
+            )
+            var view = AppliedView(written)
+            view.revision = await max(view.revision, master.replica.position().revision)
+            view.isDryRun = request.query.isDryRun
+            return .changed(view, request.query, headers: [view.revision.header])
+        }
+    }
 
     private func apply(
         _ request: APIRequest<Nothing, ApplyQuery, ApplyRequest>
@@ -39,6 +53,23 @@ struct ApplyRoutes: RouteGroup {
 }
 
 extension AppliedView {
+    fileprivate init(_ written: [WrittenObject]) {
+        self.init()
+        revision = written.map(\.record.revision).max() ?? .zero
+        results = written.map { object in
+            Result { result in
+                (result.kind, result.name) = (
+                    object.record.key.kind.rawValue, object.record.key.name
+                )
+                (result.action, result.diff) = (OpenEnum(object.action), object.diff)
+                (result.warnings, result.codedWarnings) = (
+                    object.warnings.map(\.text), object.warnings
+                )
+            }
+        }
+        summary = Dictionary(grouping: results, by: \.action.text).mapValues(\.count)
+    }
+
     fileprivate init(_ applied: AppliedManifests) {
         self.init()
         revision = applied.revision

@@ -167,7 +167,6 @@ extension MasterContext {
         ) { view async throws(Problem) in
             guard view.unreadable == nil else { return }
             let job = try Editor.decode(record)
-            view.status.codedWarnings += editor.notesOnTask(of: job.spec)
             let start = try await editor.firstOpenTime(of: record.uid, job)
             view.status.preview = try await schedules.schedule(of: record, job).map {
                 ScheduleView($0, of: job, at: clock.now, startingAfter: start)

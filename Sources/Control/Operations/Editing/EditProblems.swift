@@ -119,6 +119,10 @@ package final class EditProblems: Catalogue {
         """,
         hint: "Link fewer or smaller jobs; for many similar jobs, use shards"
     )
+    package let oneChangeNeeded = PlainSentence(
+        "one-change-needed",
+        "write exactly one of spec and delete, or for a job pause or resume"
+    )
     package let commitEmpty = PlainProblemType(
         "commit-empty",
         .unavailable,

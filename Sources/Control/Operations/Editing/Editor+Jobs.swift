@@ -4,7 +4,7 @@ internal import Documents
 internal import Gossip
 internal import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension Editor {
     /// Refuses edits that exceed the scope of a token that is restricted to an app.
@@ -67,16 +67,25 @@ extension Editor {
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 
-    /// The notes on a saved job's task, including which members would ignore its `#!` line.
-    ///
-    /// Earlier releases accepted such a command, so it is not refused.
-    package func notesOnTask(of spec: JobSpec) -> [Reason] {
-        guard case .shell(let task) = spec.task, task.effective != task else {
-            return spec.shellWarnings
-        }
+    /// The notes on the fields that `spec` changes in `present`, whichever way it has arrived.
+    func notes(
+        onSaving spec: JobSpec,
+        over present: ObjectRecord?,
+        isRestored: Bool = false
+    ) async throws(Problem) -> [Reason] {
+        let former = present?.jobSpec
+        var notes = spec.notes(replacing: former)
+        // Earlier releases accepted a command with a `#!` line, so it is not refused.
         let outdated = fleet.lacking(.shebangs).map(\.text)
-        return spec.shellWarnings
-            + (outdated.isEmpty ? [] : [Reasons.warnings.shebangNeedsRelease(outdated)])
+        if case .shell(let task) = spec.task, task.effective != task, !outdated.isEmpty {
+            notes.append(Reasons.warnings.shebangNeedsRelease(outdated))
+        }
+        return try await notes
+            + PayloadForms(editor: self).warnings(
+                forSaving: spec,
+                over: present,
+                isRestored: isRestored
+            )
     }
 
     /// Strips the newer fields of pauses and past schedules while a member is too old to read them.

@@ -169,9 +169,9 @@ struct ManifestReader {
         var step = ManifestStep(.job, edit, from: former, to: JobDocument.encodeSpec(spec))
         if let pause { step.noteUpdate("paused: \(pause.summary)") }
         let warnings = present.map { spec.warnings(ofJob: $0.uid) } ?? spec.warnings
-        step.warnings = warnings + ignored + editor.notesOnTask(of: spec)
-        step.warnings += try await PayloadForms(editor: editor)
-            .warnings(forSaving: spec, over: present)
+        let known = old?.spec.warnings ?? []
+        step.warnings = warnings.filter { !known.contains($0) } + ignored
+        step.warnings += try await editor.notes(onSaving: spec, over: present)
         if spec.task.kind == .ping, old?.spec.task.kind != .ping {
             step.warnings.append(Reasons.warnings.pingNotWatched())
         }

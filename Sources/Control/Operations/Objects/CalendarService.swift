@@ -25,11 +25,13 @@ package struct CalendarService: OperationService {
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editCalendar)
         let key = caller.key(.calendar, name)
-        let present = try await editor.current(key)
-        if present == nil { try ObjectName.check(name) }
-        let expecting = try expectation.edit(of: key, on: present)
-        if case .version? = expecting { _ = try await editor.record(key) }
-        return try await put(spec, over: present, key, expecting, caller, intent)
+        let update = ObjectUpdate(key: key, expectation: expectation) { present, moment in
+            if present == nil { try ObjectName.check(name) }
+            let expecting = try expectation.edit(of: key, on: present)
+            if case .version? = expecting { _ = try await editor.record(key) }
+            return try await plan(spec, over: present, key, expecting, at: moment)
+        }
+        return try await editor.update(update, as: caller, intent)
     }
 
     /// Applies a merge patch to a calendar, in which `null` removes a field (RFC 7396).
@@ -44,11 +46,12 @@ package struct CalendarService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editCalendar)
-        let record = try await editor.record(caller.key(.calendar, name))
-        let spec = try Editor.decodeCalendar(record).spec
-        let merged = MergePatch.apply(patch, to: spec)
-        let expecting = try expectation.edit(of: record.key, on: record)
-        return try await put(merged, over: record, record.key, expecting, caller, intent)
+        let update = editor.updating(caller.key(.calendar, name), expectation) { record, moment in
+            let merged = MergePatch.apply(patch, to: try Editor.decodeCalendar(record).spec)
+            let expecting = try expectation.edit(of: record.key, on: record)
+            return try await plan(merged, over: record, record.key, expecting, at: moment)
+        }
+        return try await editor.update(update, as: caller, intent)
     }
 
     /// Deletes a calendar that no job uses.
@@ -62,35 +65,42 @@ package struct CalendarService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.require(.editCalendar)
-        let record = try await editor.record(caller.key(.calendar, name))
-        // The check must see every edit that has been committed so far.
-        try await editor.catchUp()
-        let users = try await editor.calendarCache.jobs(using: record.key).map(\.name)
-        guard users.isEmpty else {
-            let named = Array(users.prefix(Self.listedJobLimit))
-            let more = users.count > named.count ? users.count - named.count : nil
-            throw Problems.edits.calendarInUse(record.key.name, named, more, users[0])
-        }
-        return try await editor.change(expectation.deletion(of: record), as: caller, intent)
+        try await editor.update(deleting(name, expectation, as: caller), as: caller, intent).record
     }
 
-    private func put(
+    func deleting(
+        _ name: String,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) throws(Problem) -> ObjectUpdate {
+        try caller.require(.editCalendar)
+        return editor.updating(caller.key(.calendar, name), expectation) { record, _ in
+            // The check must see every edit that has been committed so far.
+            try await editor.catchUp()
+            let users = try await editor.calendarCache.jobs(using: record.key).map(\.name)
+            guard users.isEmpty else {
+                let named = Array(users.prefix(Self.listedJobLimit))
+                let more = users.count > named.count ? users.count - named.count : nil
+                throw Problems.edits.calendarInUse(record.key.name, named, more, users[0])
+            }
+            return ObjectUpdate.Plan(edit: try expectation.deletion(of: record))
+        }
+    }
+
+    private func plan(
         _ value: Value,
         over present: ObjectRecord?,
         _ key: ObjectKey,
         _ expecting: EditExpectation?,
-        _ caller: Caller,
-        _ intent: Intent
-    ) async throws(Problem) -> WrittenObject {
+        at moment: Instant
+    ) async throws(Problem) -> ObjectUpdate.Plan {
         let spec = try Editor.calendarSpec(value, at: "#/spec")
         try await editor.calendarCache.checkPeriods(of: spec, key, at: "#/spec")
-        let moment = await clock.timestamp()
         let body =
             present?.validCalendar?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         let expecting = expecting ?? .unchanged(present)
-        let edit = Editor.put(CalendarDocument.encodeBody(body), as: key, expecting: expecting)
-        let record = try await editor.change(edit, as: caller, intent)
-        return WrittenObject(record: record, isNew: present == nil)
+        return ObjectUpdate.Plan(
+            edit: Editor.put(CalendarDocument.encodeBody(body), as: key, expecting: expecting)
+        )
     }
 }

@@ -101,8 +101,7 @@ extension JobService {
         try caller.require(.editJob)
         let former = try await version(number, of: name, as: caller)
         let spec = former.spec?.value ?? [:]
-        return try await editor.retryingConflicts(expectation) {
-            try await putJob(name, spec, restoring: former, expectation, as: caller, intent)
-        }
+        let update = putting(name, spec, restoring: former, expectation, as: caller)
+        return try await editor.update(update, as: caller, intent)
     }
 }

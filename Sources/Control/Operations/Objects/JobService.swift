@@ -6,15 +6,6 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// The result of creating or replacing an object.
-package struct WrittenObject: Equatable, Sendable {
-    package let record: ObjectRecord
-    /// Whether no object with this name existed before.
-    package let isNew: Bool
-    /// What this edit changes besides the fields that it names.
-    package var warnings: [Reason] = []
-}
-
 /// Creates, changes, rolls back and deletes single jobs.
 package struct JobService: OperationService {
     package let editor: Editor
@@ -34,7 +25,7 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
-        return try await putJob(name, spec, .absent, as: caller, intent)
+        return try await editor.update(putting(name, spec, .absent, as: caller), as: caller, intent)
     }
 
     /// Replaces the spec of the job `name`, or creates the job if `expectation` allows that.
@@ -53,9 +44,11 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editJob)
-        return try await editor.retryingConflicts(expectation) {
-            try await putJob(name, spec, expectation, as: caller, intent)
-        }
+        return try await editor.update(
+            putting(name, spec, expectation, as: caller),
+            as: caller,
+            intent
+        )
     }
 
     /// Applies a merge patch to a job's spec, in which `null` removes a field (RFC 7396).
@@ -70,15 +63,34 @@ package struct JobService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
+        try await editor.update(
+            patching(name, with: patch, expectation, as: caller),
+            as: caller,
+            intent
+        )
+    }
+
+    func patching(
+        _ name: String,
+        with patch: Value,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) throws(Problem) -> ObjectUpdate {
         try caller.require(.editJob)
-        return try await editor.retryingConflicts(expectation) {
-            let (record, job) = try await editor.job(name, tenant: caller.tenant)
+        return editor.updating(caller.job(name), expectation) { record, moment in
+            let job = try Editor.decode(record)
             let expecting = try expectation.edit(of: record.key, on: record)
             let merged = MergePatch.apply(patch, to: job.spec)
             let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
-            let edited = job.edited(with: spec, at: await clock.timestamp())
-            let edit = Editor.put(edited, over: record, expecting: expecting)
-            return try await save(edit, of: spec, over: record, as: caller, intent)
+            let edited = job.edited(with: spec, at: moment)
+            return ObjectUpdate.Plan(
+                edit: Editor.put(edited, over: record, expecting: expecting),
+                diff: SpecDiff.lines(
+                    from: JobDocument.encodeSpec(job.spec),
+                    to: JobDocument.encodeSpec(spec)
+                ),
+                warnings: try await editor.notes(onSaving: spec, over: record)
+            )
         }
     }
 
@@ -94,62 +106,46 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.editJob)
-        let record = try await editor.record(caller.job(name))
-        return try await editor.change(expectation.deletion(of: record), as: caller, intent)
+        return try await editor.update(
+            editor.deleting(caller.job(name), expectation),
+            as: caller,
+            intent
+        ).record
     }
 
     /// Creates or replaces a job; if `value` restores a `former` version, no defaults are added.
-    func putJob(
+    func putting(
         _ name: String,
         _ value: Value,
         restoring former: JobVersionView? = nil,
         _ expectation: ObjectExpectation,
-        as caller: Caller,
-        _ intent: Intent
-    ) async throws(Problem) -> WrittenObject {
+        as caller: Caller
+    ) -> ObjectUpdate {
         let key = caller.job(name)
-        let present = try await editor.current(key)
-        if present == nil { try ObjectName.check(name) }
-        let expecting = try expectation.edit(of: key, on: present) ?? .unchanged(present)
-        let value =
-            former != nil
-            ? JobDocument.keepingTimes(of: value)
-            : try await editor.tenant(key.tenant).completing(value, replacing: present)
-        let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
-        if case .version = expecting { _ = try await editor.record(key) }
-        let moment = await clock.timestamp()
-        var pause = former?.pause.map(Pause.init(lenient:))
-        pause?.since = moment
-        var job =
-            if let present, expecting != .absent {
-                Editor.job(present, replacedBy: spec, at: moment)
-            } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
-        if present == nil { job.applySet = former?.head.applySet }
-        let edit = Editor.put(job, as: key, expecting: expecting)
-        return try await save(
-            edit,
-            of: spec,
-            over: present,
-            isRestored: former != nil,
-            as: caller,
-            intent
-        )
-    }
-
-    private func save(
-        _ edit: ObjectEdit,
-        of spec: JobSpec,
-        over present: ObjectRecord?,
-        isRestored: Bool = false,
-        as caller: Caller,
-        _ intent: Intent
-    ) async throws(Problem) -> WrittenObject {
-        let warnings = try await payloadForms.warnings(
-            forSaving: spec,
-            over: present,
-            isRestored: isRestored
-        )
-        let record = try await editor.change(edit, as: caller, intent)
-        return WrittenObject(record: record, isNew: present == nil, warnings: warnings)
+        return ObjectUpdate(key: key, expectation: expectation) { present, moment in
+            if present == nil { try ObjectName.check(name) }
+            let expecting = try expectation.edit(of: key, on: present) ?? .unchanged(present)
+            let value =
+                former != nil
+                ? JobDocument.keepingTimes(of: value)
+                : try await editor.tenant(key.tenant).completing(value, replacing: present)
+            let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
+            if case .version = expecting { _ = try await editor.record(key) }
+            var pause = former?.pause.map(Pause.init(lenient:))
+            pause?.since = moment
+            var job =
+                if let present, expecting != .absent {
+                    Editor.job(present, replacedBy: spec, at: moment)
+                } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
+            if present == nil { job.applySet = former?.head.applySet }
+            return ObjectUpdate.Plan(
+                edit: Editor.put(job, as: key, expecting: expecting),
+                warnings: try await editor.notes(
+                    onSaving: spec,
+                    over: present,
+                    isRestored: former != nil
+                )
+            )
+        }
     }
 }

@@ -1,5 +1,6 @@
 // Applying manifests: many declarative edits in one commit.
 
+internal import Fields
 internal import JobList
 internal import LockLease
 package import Manifests
@@ -57,9 +58,14 @@ package struct ManifestService: OperationService {
             let revision = try await commit(edits, reader.settings, as: caller, intent)
             return AppliedManifests(revision: revision, steps: steps)
         }
-        // The editor retries conflicts itself, unless it is given ledger writes, as for settings.
+        // The editor retries ledger conflicts itself, unless it is given writes, as for settings.
         let hasSettings = manifests.contains { Manifest.Subject(of: $0) == .tenant }
-        return hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
+        let versions = manifests.compactMap { $0[.version]?.integer }.map { Version($0) }
+        return try await editor.retryingConflicts(
+            versions.isEmpty ? .anything : .versions(versions)
+        ) {
+            hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
+        }
     }
 
     private func commit(
@@ -97,9 +103,43 @@ package struct ManifestService: OperationService {
         _ intent: Intent
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.applyManifests)
-        let record = try await editor.record(caller.key(kind, name))
-        try expectation.check(record)
-        return try await editor.change(Editor.delete(record), as: caller, intent)
+        let update = editor.deleting(caller.key(kind, name), expectation)
+        return try await editor.update(update, as: caller, intent).record
+    }
+
+    /// The update that applies a merge patch to an object, with the checks that its manifest gets.
+    func patching(
+        _ kind: ManifestKind,
+        _ name: String,
+        with patch: Value,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) throws(Problem) -> ObjectUpdate {
+        try caller.require(.applyManifests)
+        return editor.updating(caller.key(kind.objectKind, name), expectation) { record, moment in
+            try expectation.check(record)
+            let old = ObjectDocument.spec(of: record) ?? [:]
+            let spec = old.patched(by: kind.shape.completing(patch, of: old))
+            var manifest = Manifest(.object(kind), name: name, spec: spec)
+            manifest.version = record.version
+            let stored = try await ledger.tenant(caller.tenant)
+            var reader = ManifestReader(
+                editor,
+                for: caller,
+                in: stored,
+                SetAssignment(),
+                moment: moment
+            )
+            do throws(Problem) {
+                var steps = try await reader.steps(of: [manifest.encoded])
+                try await describePolicies(in: &steps, tenant: caller.tenant)
+                return ObjectUpdate.Plan(
+                    edit: steps[0].edit,
+                    diff: steps[0].diff,
+                    warnings: steps[0].warnings
+                )
+            } catch { throw error.rebased(from: "#/items/0", to: "#") }
+        }
     }
 
     /// Plans the deletion of the objects of `kinds` that `kept` does not name, dependents first.

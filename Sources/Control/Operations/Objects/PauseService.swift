@@ -36,6 +36,29 @@ package struct PauseService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
+        do throws(Problem) {
+            let update = try await pausing(
+                name,
+                reason: reason,
+                from: start,
+                until: end,
+                expectation,
+                as: caller
+            )
+            return try await editor.update(update, as: caller, intent).record
+        } catch {
+            throw error.rebased(from: "#/pause", to: "#")
+        }
+    }
+
+    func pausing(
+        _ name: String,
+        reason: String,
+        from start: Instant?,
+        until end: Instant?,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) async throws(Problem) -> ObjectUpdate {
         try caller.require(.pauseJob)
         if let end, end <= clock.now {
             throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
@@ -50,19 +73,15 @@ package struct PauseService: OperationService {
         // of an existing window, or of the job's app, must then go back to that owner.
         let ofWindows =
             end == nil ? [] : try await editor.windows(in: caller.tenant).flatMap(\.pause.parts)
-        do throws(Problem) {
-            return try await editPause(of: name, expectation, caller, intent) { job, moment in
-                let ofApp = job.spec.task.app.map { [Pause.Part.ofApp($0), .undeclared(by: $0)] }
-                let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
-                var part = owned ?? Pause.Part(reason: reason)
-                part.until = end
-                guard let start, start > moment else {
-                    return job.paused(by: [part], at: moment)
-                }
-                return try job.admitting(Pause([part], since: start), as: name, at: moment)
+        return editingPause(of: caller.job(name), expectation) { job, moment in
+            let ofApp = job.spec.task.app.map { [Pause.Part.ofApp($0), .undeclared(by: $0)] }
+            let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
+            var part = owned ?? Pause.Part(reason: reason)
+            part.until = end
+            guard let start, start > moment else {
+                return job.paused(by: [part], at: moment)
             }
-        } catch {
-            throw error.rebased(from: "#/pause", to: "#")
+            return try job.admitting(Pause([part], since: start), as: name, at: moment)
         }
     }
 
@@ -78,8 +97,21 @@ package struct PauseService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
+        try await editor.update(
+            resuming(name, from: reason, expectation, as: caller),
+            as: caller,
+            intent
+        ).record
+    }
+
+    func resuming(
+        _ name: String,
+        from reason: String?,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) throws(Problem) -> ObjectUpdate {
         try caller.require(.resumeJob)
-        return try await editPause(of: name, expectation, caller, intent) { job, moment in
+        return editingPause(of: caller.job(name), expectation) { job, moment in
             job.pause == nil && !job.isPaused(at: moment)
                 ? nil : job.resumed(from: reason, at: moment)
         }
@@ -98,10 +130,11 @@ package struct PauseService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> Pause? {
         try caller.require(isDisabled ? .pauseJob : .resumeJob)
-        let record = try await editPause(of: name, .anything, caller, .once) { job, moment in
+        let update = editingPause(of: caller.job(name), .anything) { job, moment in
             let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
             return changed == job ? nil : changed
         }
+        let record = try await editor.update(update, as: caller, .once).record
         return try Editor.salvage(record).job.pause(at: clock.now)
     }
 
@@ -116,8 +149,25 @@ package struct PauseService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
+        let update = try cancellingPlannedPauses(
+            of: name,
+            for: reason,
+            from: start,
+            expectation,
+            as: caller
+        )
+        return try await editor.update(update, as: caller, intent).record
+    }
+
+    func cancellingPlannedPauses(
+        of name: String,
+        for reason: String?,
+        from start: Instant?,
+        _ expectation: ObjectExpectation,
+        as caller: Caller
+    ) throws(Problem) -> ObjectUpdate {
         try caller.require(.resumeJob)
-        return try await editPause(of: name, expectation, caller, intent) { job, moment in
+        return editingPause(of: caller.job(name), expectation) { job, moment in
             let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
             let futureCount = job.plannedPauses.count { $0.since > moment }
             return rest.plannedPauses.count == futureCount ? nil : rest
@@ -168,21 +218,14 @@ package struct PauseService: OperationService {
     /// Edits a job's pause state, even if this member cannot parse its spec.
     ///
     /// `change` returns `nil` if there is nothing to do.
-    private func editPause(
-        of name: String,
+    private func editingPause(
+        of key: ObjectKey,
         _ expectation: ObjectExpectation,
-        _ caller: Caller,
-        _ intent: Intent,
-        _ change: (Job, _ moment: Instant) throws -> Job?
-    ) async throws(Problem) -> ObjectRecord {
-        try await editor.retryingConflicts(expectation) {
-            let moment = await clock.timestamp()
-            let record = try await editor.record(caller.job(name))
+        _ change: @escaping @Sendable (Job, _ moment: Instant) throws -> Job?
+    ) -> ObjectUpdate {
+        editor.updating(key, expectation) { record, moment in
             let (job, errors) = try Editor.salvage(record)
-            guard let changed = try change(job, moment) else {
-                try expectation.check(record)
-                return record
-            }
+            guard let changed = try change(job, moment) else { return ObjectUpdate.Plan() }
             let expecting = try expectation.edit(of: record.key, on: record)
             let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
             let edit = Editor.put(changed, over: record, expecting: expecting)
@@ -190,7 +233,7 @@ package struct PauseService: OperationService {
             // Pauses and past schedules are rewritten, so only errors elsewhere are tolerated.
             let rewritten = ["#/pause", "#/planned_pauses", "#/eras"]
             let known = errors.filter { !rewritten.contains(where: $0.pointer.hasPrefix) }
-            return try await editor.change(edit, as: caller, intent, tolerating: known)
+            return ObjectUpdate.Plan(edit: edit, tolerated: known)
         }
     }
 }

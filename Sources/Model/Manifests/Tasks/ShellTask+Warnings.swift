@@ -3,6 +3,18 @@
 package import Vocabulary
 
 extension JobSpec {
+    /// The notes on those fields of the task that differ from `former`.
+    ///
+    /// What they point out is often intended, so they are given once, when the field is saved.
+    package func notes(replacing former: JobSpec?) -> [Reason] {
+        let (new, old) = (task.shellTask, former?.task.shellTask)
+        let isSameCommand = new?.form == old?.form && new?.shell == old?.shell
+        let known = former?.task.program?.environment ?? [:]
+        let variables = (task.program?.environment ?? [:]).filter { known[$0] != $1 }
+        let variableNotes = variables.sorted { $0.key < $1.key }.compactMap(ShellTask.note)
+        return (isSameCommand ? [] : shellWarnings) + variableNotes.prefix(10)
+    }
+
     /// Warnings that the shell may hide a failure, shown only on saving since that is often
     /// intended.
     package var shellWarnings: [Reason] {
@@ -26,6 +38,17 @@ extension JobSpec {
 }
 
 extension ShellTask {
+    /// A note if the `value` of a variable is written as if a shell were to read it.
+    package static func note(onVariable name: String, _ value: String) -> Reason? {
+        // Lower-case names are left out, since passwords and hashes contain them by chance.
+        if let found = value.firstMatch(of: /\$\{?[A-Z_][A-Z0-9_]+\b\}?|^~(?=\/)/) {
+            return Reasons.warnings.variableNotExpanded(name, String(found.0).forDisplay)
+        }
+        guard value.count > 1, let quote = value.first, "'\"".contains(quote), value.last == quote
+        else { return nil }
+        return Reasons.warnings.variableKeepsQuotes(name)
+    }
+
     private static let shells: Set<Substring> = ["sh", "bash", "dash", "ash", "ksh", "zsh"]
 
     /// Whether the command has a `#!` line for a program other than the task's shell.
