@@ -118,6 +118,8 @@ declare namespace API {
     diff: Array<string>;
     /** A schedule preview, for the first 20 changed jobs and any job with schedule notes. */
     preview?: Schedule;
+    /** For a changed policy: the jobs that it selects. */
+    jobs?: Selection;
     /** Warnings about settings that are valid but probably unintended. */
     warnings?: Array<string>;
     /** The messages in `warnings` as machine-readable reason codes with values. */
@@ -1961,6 +1963,12 @@ declare namespace API {
     next: string | null;
   }
   type SecretSpec = Record<string, any>;
+  interface Selection {
+    /** How many jobs match now. */
+    count: number;
+    /** The first 20 of them, by name. */
+    names: Array<string>;
+  }
   interface Sending {
     /** The message's id; the same idempotency key gives the same id. */
     id: string;
@@ -2044,6 +2052,10 @@ declare namespace API {
     by: string;
     /** The reason for the silence. */
     reason: string;
+    /** For a new silence: the jobs that it selects. */
+    jobs?: Selection;
+    /** For a new silence: its terms that match nothing. */
+    warnings?: Array<string>;
   }
   interface SilencePage {
     /** The items on this page. */
@@ -2506,7 +2518,7 @@ declare namespace API {
     behind?: Array<string>;
     /** Why the last attempt to catch up the window's skipped runs was rejected. */
     obstacle?: Reason;
-    /** Job names; a trailing `*` matches any suffix. */
+    /** The jobs. Names, patterns such as `*-backup`, `label:LABEL` or `owner:OWNER`. A leading `!` excludes. */
     jobs: Array<string>;
     /** When the window begins, within a year; now by default. */
     from?: string;

@@ -109,6 +109,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case backupTokens
     /// Wildcards anywhere, labels, owners and exclusions in policies, silences and windows.
     case jobSelectors
+    /// A job's `alerts`, `unless_output`, a directory below `~`, and the scheduled day as a date.
+    case extendedJobFields
 
     package var since: Release {
         switch self {
@@ -123,7 +125,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
         case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors:
+            .backupTokens, .jobSelectors, .extendedJobFields:
             Release(0, 5, 0)
         }
     }
@@ -143,7 +145,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
             .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors:
+            .backupTokens, .jobSelectors, .extendedJobFields:
             false
         }
     }

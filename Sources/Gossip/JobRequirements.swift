@@ -53,6 +53,7 @@ extension ClusterFeature {
         case .extendedPatterns: job.hasNewerPatterns
         case .containers: job.hasContainer || job.pod != nil
         case .forbiddenRepetition: job.nodeLoss == .never
+        case .extendedJobFields: job.hasExtendedFields
         case .keptPods: job.pod?.keepFailed != nil
         case .extendedPlaceholders: job.hasNewerNames
         case .jsonNames: job.hasJSONNames

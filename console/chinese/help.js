@@ -71,8 +71,8 @@ export default {
   'The job is not due on the days, or in the periods, of these calendars.': '不在这些日历中的日期或时段运行。',
   "The job's secrets, each a tenant secret or a file on every node. Shell tasks get them as variables, HTTP and SQL tasks as {{secret.NAME}}.":
     '任务的密钥，可以是租户的密钥或每个节点上的文件。Shell 任务通过环境变量获取，HTTP 和 SQL 任务通过 {{secret.NAME}} 获取。',
-  'The default value. Without one, the parameter is required.':
-    '启动时未传值则使用此值。不填则每次启动都必须传值。',
+  'The default value. Without one, the parameter is required. A date may have {{scheduled_day}}.':
+    '默认值。没有默认值的参数为必填。日期可以写 {{scheduled_day}}。',
   'The environment variables, in addition to those that begin with ROTA_.': '环境变量，以 ROTA_ 开头的除外。',
   'Labels with their URLs, in which substituted values are percent-encoded.': '链接名称及其地址，地址中的值会进行百分号编码。',
   'Labels with their values. A field whose value is empty is omitted.': '字段名及其值。值为空的字段会被省略。',
@@ -109,10 +109,10 @@ export default {
   "The channel, if not the policy's own.": '通知渠道，默认使用告警策略的渠道。',
   'The exit codes that mean there was nothing to do.': '表示无事可做的退出码。',
   'The exit codes that count as success. If not given: 0.': '视为成功的退出码。默认：0。',
-  'The delay before the first retry. It doubles with each attempt, and each wait is shortened at random by up to half.':
-    '首次重试的间隔，此后每次翻倍；每次等待会随机缩短，最多缩短一半。',
-  "The working directory: a path, or ~ for the user's home folder. If not given: $ROTA_FILES if the task has a script or a file, else /, or the node's data folder if neither job nor node names a user.":
-    '启动目录：路径，或用 ~ 表示用户的主目录。默认：有脚本或文件时为 $ROTA_FILES；否则为 /，若任务和节点均未指定用户，则为节点的数据目录。',
+  'The delay before the first retry. It doubles with each attempt, and each wait is shortened at random by up to half. If it equals backoff_limit, every wait is exactly this long.':
+    '第一次重试前的等待时间。每次尝试后加倍，且每次等待随机缩短至多一半。若与 backoff_limit 相等，则每次都恰好等待这么久。',
+  "The working directory: a path, which may begin with ~ for the user's home folder. If not given: $ROTA_FILES if the task has a script or a file, else /, or the node's data folder if neither job nor node names a user.":
+    '工作目录：一个路径，可以用 ~ 开头表示用户的主目录。未填写时：若任务带有脚本或文件则为 $ROTA_FILES，否则为 /；若任务和节点都未指定用户，则为节点的数据目录。',
   'The maximum value.': '允许的最大值。',
   "The header or JSON pointer from which each of the job's parameters is taken.":
     '任务的各个参数取自哪个请求头或 JSON 指针。',
@@ -281,4 +281,8 @@ export default {
   'How long the Pod may wait to start, such as for capacity or for its image.': 'Pod 最多可等待多久，例如等待资源或镜像。',
   "The Pod's labels.": 'Pod 的标签。',
   "The Pod's annotations.": 'Pod 的注解。',
+  'A regular expression that fails the run if a line of its output matches.': '正则表达式；只要有一行输出与之匹配，运行即算失败。',
+  'No policy alerts before this many runs in a row have failed or were lost.': '连续失败或丢失达到这么多次之前，任何策略都不告警。',
+  "The hours, in the job's time zone, in which no policy alerts on it. Incidents still open afterwards are reported then.":
+    '按任务时区计算的时段，其间任何策略都不就该任务告警。之后仍未关闭的事件届时再通知。',
 };

@@ -56,7 +56,7 @@ export default {
     'template.languages.zh.links': { form: "map", example: {"Runbook":"https://wiki.example.com/jobs/{{job}}"}, help: "Labels with their URLs, in which substituted values are percent-encoded." },
     'template.languages.zh.people': { form: "list", example: ["ada"], help: "The people to mention in a chat." },
     'output': { form: "flag", standard: true, help: "Whether chat and mail alerts, unless grouped, show the end of the run's log." },
-    'jobs': { form: "list", example: "billing/*", help: "Only the jobs with one of these names, where a trailing `*` matches any suffix." },
+    'jobs': { form: "list", example: "billing/*", help: "Only these jobs. Names, patterns such as `*-backup`, `label:LABEL` or `owner:OWNER`. A leading `!` excludes." },
     'owner': { form: "text", example: "ada", help: "Only the jobs of this owner." },
     'labels': { form: "list", example: ["nightly"], help: "Only the jobs that have all of these labels." },
     'after': { form: "number", standard: 1, help: "The number of consecutive failed or lost runs that triggers an alert." },

@@ -32,6 +32,9 @@ export class Draft {
    */
   yaml;
 
+  /** The channel that is to get a policy for this job when it is saved. */
+  channel = '';
+
   /**
    * @param {Job | undefined} base The version that is edited.
    * @param {Mapping} spec

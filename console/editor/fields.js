@@ -61,7 +61,9 @@ export const completed = (placed, fields, entry) =>
  */
 export function arranged(fields) {
   const [kinds, timing, sections] = [layout.tasks(), layout.timing(), layout.sections()];
-  const placed = [...Object.values(kinds).map(kind => kind.fields), timing, ...sections.map(([, list]) => list)].flat();
+  const [common, policies] = [layout.common(), layout.policies()];
+  const lists = [...Object.values(kinds).map(kind => kind.fields), ...sections.map(([, list]) => list)];
+  const placed = [...lists, timing, common, policies].flat();
   const named = new Set(placed.map(([path]) => path));
   const unnamed = editablePaths(fields).filter(path => !named.has(path));
   /** @type {(paths: string[]) => Placed[]} */
@@ -81,6 +83,8 @@ export function arranged(fields) {
     /** The kinds of task; the first `main` fields are always seen. */
     tasks: Object.fromEntries(tasks),
     timing: complete(timing),
+    common: complete(common),
+    policies: complete(policies),
     /** @type {[title: string, fields: Field[]][]} */
     sections: [...sections, rest].map(([title, list]) => [title, complete(list)]),
   };
@@ -93,9 +97,11 @@ let known;
 export const jobForm = () => (known ??= arranged(described));
 
 /** @returns {Field[]} */
-export const allFields = ({ tasks, timing, sections } = jobForm()) => [
+export const allFields = ({ tasks, timing, common, policies, sections } = jobForm()) => [
   ...Object.values(tasks).flatMap(task => task.fields),
   ...timing,
+  ...common,
+  ...policies,
   ...sections.flatMap(([, fields]) => fields),
 ];
 

@@ -91,7 +91,7 @@ function control([path, label, form = 'text', hint, more = {}], value, change, f
   };
   const labelled = (/** @type {Child} */ element) =>
     field(label, element, fault || (readonly ? yamlNote() : helpNote(more.help)));
-  const wordText = (/** @type {string} */ word) => ({ true: t`Yes`, false: t`No` })[word] ?? word;
+  const wordText = more.wordText ?? (word => ({ true: t`Yes`, false: t`No` })[word] ?? word);
   if (kind === 'flag' || more.isChoice) {
     const unset = more.standard === undefined ? '–' : t`Default: ${wordText(String(more.standard))}`;
     const options = new Set(['', ...(kind === 'flag' ? ['true', 'false'] : words), draft]);
@@ -226,6 +226,31 @@ function namedEntries([path, label, , hint, more], entries, change, fault) {
 }
 
 /**
+ * The first error of `problem` that is about what `spec` has for a field.
+ * @param {Field} described
+ * @param {Mapping} spec
+ * @param {import('../core/api.js').Problem} [problem]
+ */
+export function errorOf(described, spec, problem) {
+  const place = `/spec/${described[0].replaceAll('.', '/')}/`;
+  return valueOf(described, spec) === undefined
+    ? undefined
+    : problem?.errors.find(({ pointer }) => `${pointer}/`.includes(place));
+}
+
+/**
+ * An error below its control. It opens the section that hides it.
+ * @param {API.ProblemFault} [error]
+ */
+export const faultNote = error =>
+  error &&
+  h(
+    'small.bad.fault',
+    { key: 'fault', mounted: (/** @type {Element} */ node) => node.closest('details')?.setAttribute('open', '') },
+    said(error),
+  );
+
+/**
  * A control changes its own field of the spec, and only when somebody types in it.
  * @param {Field[]} fields
  * @param {Mapping} spec
@@ -246,10 +271,7 @@ export const controls = (fields, spec, change, problem, prefix = '') =>
       if (path.some((_, depth) => typeof valueAt(spec, path.slice(0, depth)) === 'string'))
         return h('span', { hidden: true });
       const set = (/** @type {unknown} */ next) => change(withValue(spec, path, next));
-      const found =
-        value !== undefined &&
-        problem?.errors.find(({ pointer }) => `${pointer}/`.includes(`/spec/${path.join('/')}/`));
-      const fault = found && h('small.bad.fault', said(found));
+      const fault = faultNote(errorOf(described, spec, problem));
       if (form === 'ticks') return ticks(described, value, set, fault);
       if (form === 'rows') return listedEntries(described, value ?? [], set, fault);
       return form === 'texts' || form === 'entries'

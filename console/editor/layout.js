@@ -9,6 +9,8 @@ import { zoneNames } from '../core/time.js';
  * @property {string} [form]
  * @property {string[]} [words]
  * @property {(word: string) => string} [wordText]
+ * @property {boolean} [isChoice]
+ * @property {string} [help]
  * @property {string} [hint]
  * @property {string} [names] The route of the things that it names.
  */
@@ -45,18 +47,19 @@ const limits = task => [
 export const tasks = () => ({
   shell: {
     label: t`Command`,
-    main: 1,
+    main: 3,
     fields: [
       ['shell.command', t`Command`],
       ['shell.script', t`Script`],
+      ['shell.argv', t`Program and arguments (one per line)`],
       ['shell.files', t`Attached files`],
       ['shell.user', t`User`],
       ['shell.directory', t`Working directory`],
       ['shell.environment', t`Environment`],
-      ['shell.argv', t`Program and arguments (one per line)`],
       ['shell.input', t`Input`],
       ['shell.shell', t`Shell`],
-      ['shell.success', t`Success exit codes`],
+      ['shell.success.codes', t`Success exit codes`],
+      ['shell.success.unless_output', t`Fail if a line of output matches`],
       ['shell.leftovers', t`Leftover processes`],
       ['shell.skip', t`Treat as "nothing to do"`],
       ['shell.umask', t`File mode mask`],
@@ -84,7 +87,8 @@ export const tasks = () => ({
       ['container.init', t`Init process`],
       ['container.shared_memory', t`Shared memory`],
       ['container.directory', t`Working directory`],
-      ['container.success', t`Success exit codes`],
+      ['container.success.codes', t`Success exit codes`],
+      ['container.success.unless_output', t`Fail if a line of output matches`],
       ['container.skip', t`Treat as "nothing to do"`],
       ...limits('container'),
     ],
@@ -206,8 +210,50 @@ export const tasks = () => ({
 
 /** @returns {Placed[]} */
 export const timing = () => [
-  ['schedule', t`Schedule`, { form: 'schedule', hint: t`weekdays at 9:30, or cron syntax` }],
-  ['time_zone', t`Time zone`, { words: zoneNames() }],
+  ['schedule', t`Schedule`, { form: 'schedule', hint: t`weekdays at 9:30, or cron syntax`, help: '' }],
+  ['time_zone', t`Time zone`, { words: zoneNames(), help: '' }],
+];
+
+/**
+ * A policy such as `allow(3)` as a choice in words, which then need no help text.
+ * @param {(count: string | undefined) => Record<string, string>} texts
+ * @returns {Own}
+ */
+function inWords(texts) {
+  const wordText = (/** @type {string} */ value) => {
+    const [word, count] = value.split(/[()]/);
+    return texts(count)[word] ?? value;
+  };
+  return { isChoice: true, wordText, help: '' };
+}
+
+/**
+ * What most jobs need besides their task and their times.
+ * @returns {Placed[]}
+ */
+export const common = () => [
+  ['timeout', t`Timeout`, { help: '' }],
+  ['retries.limit', t`Retries`, { help: '' }],
+  ['alerts.after', t`Failed runs before an alert`, { help: '' }],
+];
+
+/** @returns {Placed[]} */
+export const policies = () => [
+  [
+    'overlap',
+    t`If the previous run is still active`,
+    inWords(count => ({
+      forbid: t`Skip the new run`,
+      queue: t`Wait for it to end`,
+      allow: count ? t`Run up to ${count} at once` : t`Run both`,
+      replace: t`Kill it, and start the new run`,
+    })),
+  ],
+  [
+    'misfire',
+    t`If runs were missed`,
+    inWords(count => ({ latest: t`Run the latest one`, skip: t`Skip them`, all: t`Run them all, up to ${count}` })),
+  ],
 ];
 
 /** @returns {[title: string, fields: Placed[]][]} */
@@ -266,17 +312,22 @@ export const sections = () => [
   [
     t`Failures and timeouts`,
     [
-      ['timeout', t`Timeout`],
       ['kill_grace', t`Grace period before SIGKILL`],
-      ['retries.limit', t`Retries`],
       ['retries.backoff', t`Initial retry delay`],
       ['retries.backoff_limit', t`Maximum retry delay`],
-      ['overlap', t`If the previous run is still active`],
+      ['alerts.quiet', t`Hours without alerts`],
       ['cooldown', t`Cooldown between runs`],
-      ['misfire', t`If runs were missed`],
       ['start_deadline', t`Start deadline`],
       ['catch_up_window', t`Catch up within`],
-      ['node_loss', t`If the node goes down`],
+      [
+        'node_loss',
+        t`If the node goes down`,
+        inWords(count => ({
+          lost: t`Record the run as lost`,
+          retry: t`Start it again elsewhere (attempts: ${count})`,
+          never: t`Never repeat work that may have begun`,
+        })),
+      ],
       ['store_loss', t`If the store is unavailable`],
       ['outage_grace', t`Keep running without the store for`],
     ],

@@ -5,7 +5,7 @@ import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { TYPING_MS, button, card, heading, input, loaded, warnings } from '../parts/elements.js';
+import { TYPING_MS, button, card, heading, input, jobsText, loaded, namesText, warnings } from '../parts/elements.js';
 import { applyObject, deleteObject } from '../parts/objects.js';
 import { ask, notify } from '../parts/overlays.js';
 import { controls, difference, faultLines, folded, specFacts } from './form.js';
@@ -104,6 +104,7 @@ function objectEditor(editing, base) {
     controls(fields, draft.spec, change, check.problem);
   return () => {
     const { main, folds } = objectForm(kind, draft.spec);
+    const selected = !check.problem && check.value?.results?.[0].jobs;
     const form = () =>
       h(
         'form.card',
@@ -120,6 +121,8 @@ function objectEditor(editing, base) {
         h('.row', h('button.primary', t`Save`), button(t`Cancel`, cancel, '.plain')),
         base && unsaved.has(key) && h('small', t`Not saved yet`),
         faultLines(check.problem?.errors ?? []),
+        selected?.count > 0 &&
+          h('small', t`It selects ${jobsText(selected.count)}:`, ' ', namesText(selected.names, selected.count)),
         !check.problem && warnings(check.value?.results?.[0]),
       );
     const definition = () =>

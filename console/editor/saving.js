@@ -6,6 +6,7 @@ import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { checkbox, warnings } from '../parts/elements.js';
 import { ask, notify } from '../parts/overlays.js';
+import { saveAudience } from './audience.js';
 import { difference } from './form.js';
 import { changes, expanded, merge, withValue } from './spec.js';
 import { valueText } from './typing.js';
@@ -23,6 +24,7 @@ export async function review(draft) {
   const current = await get(path`jobs/${base.name}`);
   if (current.version !== base.version) return reconcile(draft, base, current);
   const found = changes(expanded(base.spec), expanded((await draft.save({ dry_run: 1 })).spec));
+  if (!found.length && draft.channel) return finish(draft);
   if (found.length)
     ask(
       t`Save these changes?`,
@@ -43,6 +45,12 @@ async function save(draft) {
     if (problemOf(error).status === 412) return review(draft);
     throw error;
   }
+  return finish(draft);
+}
+
+/** @param {Draft} draft */
+async function finish(draft) {
+  await saveAudience(draft);
   draft.discard();
   go('job', draft.name);
 }

@@ -15,10 +15,11 @@ export const isMapping = value => typeof value === 'object' && value !== null &&
  * @param {Mapping} spec
  * @returns {Mapping}
  */
-export function expanded(spec) {
+export function expanded(spec, prefix = '') {
   const long = Object.entries(spec).map(([name, value]) => {
-    const inner = described[name]?.short;
-    return [name, inner && !isMapping(value) ? { [inner]: value } : value];
+    const { short, form } = described[prefix + name] ?? {};
+    if (isMapping(value)) return [name, form === 'group' ? expanded(value, `${prefix}${name}.`) : value];
+    return [name, short ? { [short]: value } : value];
   });
   return Object.fromEntries(long);
 }

@@ -76,7 +76,7 @@ function parameterControl(name, { type, description, choices, min, max, default:
     return field(label, select({ name, ...props }, options));
   }
   if (type === 'multiline') return field(label, h('textarea', { name, ...props }));
-  if (type === 'date') return input(label, name, { ...props, type });
+  if (type === 'date') return input(label, name, { ...props, type, value: props.value.replace(/^\{\{.*/, '') });
   if (type !== 'integer' && type !== 'number') return input(label, name, props);
   return input(label, name, { ...props, type: 'number', min, max, step: type === 'number' && 'any' });
 }
@@ -89,7 +89,10 @@ export function start({ name, spec }) {
   const route = path`jobs/${name}/runs`;
   if (!spec.parameters) return begin(route);
   const inputs = () => Object.entries(spec.parameters).map(([name, parameter]) => parameterControl(name, parameter));
-  return ask(t`Start ${name}`, inputs, t`Start`, parameters => begin(route, { parameters }));
+  // A date that defaults to the scheduled day is shown empty, and gets its default unless one is picked.
+  const isGiven = (/** @type {[string, unknown]} */ [name, value]) => value || spec.parameters[name]?.type !== 'date';
+  const given = (/** @type {Mapping} */ all) => Object.fromEntries(Object.entries(all).filter(isGiven));
+  return ask(t`Start ${name}`, inputs, t`Start`, all => begin(route, { parameters: given(all) }));
 }
 
 /** @param {Job[]} jobs */

@@ -15,6 +15,8 @@ const placed = () =>
   [
     ...Object.values(layout.tasks()).map(task => task.fields),
     layout.timing(),
+    layout.common(),
+    layout.policies(),
     ...layout.sections().map(([, fields]) => fields),
   ].flat();
 

@@ -6,15 +6,18 @@ import { Live } from '../core/live.js';
 import { choice, go, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { clock } from '../core/time.js';
+import { audienceOf } from '../editor/audience.js';
 import { demandExactPayload, Draft } from '../editor/draft.js';
 import { jobForm } from '../editor/fields.js';
-import { controls, faultLines, folded } from '../editor/form.js';
+import { controls, errorOf, faultLines, faultNote, folded } from '../editor/form.js';
 import { loadPreview, showPreview } from '../editor/preview.js';
 import { review } from '../editor/saving.js';
 import { copyOf, withValue } from '../editor/spec.js';
-import { TYPING_MS, button, card, heading, input, link, loaded, switcher, warnings } from '../parts/elements.js';
+import { TYPING_MS, button, card, field, heading, link, loaded, select, switcher, warnings } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
+
+/** @typedef {import('../editor/fields.js').Field} Field */
 
 /**
  * Runs the unsaved draft, and returns a renderer for that run.
@@ -41,39 +44,73 @@ async function tryOut(draft) {
     );
 }
 
+/** The fields that can hold what a shell task runs. Only one may be filled, so each is offered as a task of its own. */
+const shellForms = () => ({ command: t`Command`, script: t`Script`, argv: t`Program without a shell` });
+
 /**
- * Returns a renderer for the form.
+ * Returns a renderer for the choice of the task, and the fields of the chosen one.
  * @param {Draft} draft
  * @param {(fields: Partial<Draft>) => void} change
- * @param {Live<unknown>} check
  */
-function form(draft, change, check) {
+function taskChoice(draft, change) {
   /**
    * What was typed for the other kinds of task.
    * @type {Mapping}
    */
   const aside = { approval: {}, ping: { uuid: draft.uuid } };
-  const { tasks, timing, sections } = jobForm();
-  let kind = 'shell';
-  let hasRows = false;
-  const hasScript = Boolean(draft.spec.shell?.script);
-  const pick = (/** @type {string} */ other) => {
+  const { tasks } = jobForm();
+  const forms = Object.keys(shellForms());
+  let [kind, shellForm, hasRows] = ['shell', 'command', false];
+  const pick = (/** @type {string} */ choice) => {
+    const other = forms.includes(choice) ? 'shell' : choice;
     let { spec } = draft;
     // A message may take its rows from `sql`, which is a kind of task too.
     if (kind === 'message') hasRows = 'sql' in spec;
+    if (kind === 'shell') aside[shellForm] = spec.shell?.[shellForm];
+    spec = withValue(spec, ['shell', shellForm], undefined);
     for (const name of Object.keys(tasks).filter(name => name === kind || name in spec)) {
       aside[name] = spec[name];
       spec = withValue(spec, [name], undefined);
     }
     for (const name of other === 'message' && hasRows ? [other, 'sql'] : [other])
       spec = withValue(spec, [name], aside[name]);
+    if (other === 'shell') spec = withValue(spec, ['shell', choice], aside[choice]);
     change({ spec });
-    kind = other;
+    [kind, shellForm] = [other, other === 'shell' ? choice : shellForm];
   };
-  /** @param {import('../editor/fields.js').Field[]} fields */
+  const others = Object.entries(tasks).flatMap(([name, { label }]) => (name === 'shell' ? [] : [[name, label]]));
+  return () => {
+    const written = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
+    // The query of a message may be typed before the message.
+    if (kind !== 'message' || written !== 'sql') kind = written;
+    shellForm = forms.find(name => draft.spec.shell?.[name] !== undefined) ?? shellForm;
+    const { fields, main } = tasks[kind];
+    /** @type {Props} */
+    const props = { name: 'task', draft: kind === 'shell' ? shellForm : kind, oninput: e => pick(e.target.value) };
+    return {
+      choice: field(t`Task`, select(props, [...Object.entries(shellForms()), ...others])),
+      main: fields.slice(0, main).filter(([name]) => kind !== 'shell' || name === `shell.${shellForm}`),
+      /** @type {[string, Field[]][]} */
+      folds: [
+        [t`Rows from SQL`, kind === 'message' ? tasks.sql.fields : []],
+        [t`More task options`, fields.slice(main)],
+      ],
+    };
+  };
+}
+
+/**
+ * Returns a renderer for the form. It ends with the errors that belong to none of its fields.
+ * @param {Draft} draft
+ * @param {(fields: Partial<Draft>) => void} change
+ * @param {Live<unknown>} check
+ * @param {() => Child} audience
+ */
+function form(draft, change, check, audience) {
+  const { timing, common, policies, sections } = jobForm();
+  const task = taskChoice(draft, change);
+  /** @param {Field[]} fields */
   const show = fields => controls(fields, draft.spec, spec => change({ spec }), check.problem);
-  /** @param {[string, import('../editor/fields.js').Field[]]} section */
-  const fold = ([title, fields]) => folded(title, fields, draft.spec, show);
   const useOwnZone = () => {
     change({ spec: { ...draft.spec, time_zone: clock.zone } });
     // The button disappears, so the field takes the focus. It is drawn first, since a focused field keeps its text.
@@ -81,36 +118,30 @@ function form(draft, change, check) {
     document.getElementsByName('time_zone')[0].focus();
   };
   return () => {
-    const written = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
-    // The query of a message may be typed before the message.
-    if (kind !== 'message' || written !== 'sql') kind = written;
-    const { fields } = tasks[kind];
-    // A script is the task itself, and is not folded away.
-    const main = tasks[kind].main + Number(kind === 'shell' && hasScript);
+    const { choice, main, folds } = task();
+    const closed = [...folds, ...sections];
+    const errors = check.problem?.errors ?? [];
+    const nameError = draft.base ? undefined : errors.find(({ pointer }) => pointer === '#/items/0/name');
+    const shown = [main, timing, common, policies, ...closed.map(([, fields]) => fields)].flat();
+    const placed = [nameError, ...shown.map(described => errorOf(described, draft.spec, check.problem))];
+    /** @type {Props} */
+    const name = { name: 'name', draft: draft.name, required: true, placeholder: 'billing/report', autocomplete: 'off' };
+    name.oninput = e => change({ name: e.target.value });
     return [
-      !draft.base &&
-        input(t`Name`, 'name', {
-          draft: draft.name,
-          required: true,
-          placeholder: 'billing/report',
-          oninput: e => change({ name: e.target.value }),
-        }),
-      switcher(
-        Object.entries(tasks).map(([name, task]) => [name, task.label]),
-        kind,
-        pick,
-      ),
-      show(fields.slice(0, main)),
+      h('.fields', !draft.base && field(t`Name`, h('input', name), faultNote(nameError)), choice),
+      show(main),
       show(timing),
       !draft.base &&
         (draft.spec.time_zone ?? 'UTC') !== clock.zone &&
         h('.row', button(t`Use my time zone, ${clock.zone}`, useOwnZone)),
+      show(common),
+      audience(),
+      show(policies),
       h(
         'div',
-        kind === 'message' && fold([t`Rows from SQL`, tasks.sql.fields]),
-        fold([t`More task options`, fields.slice(main)]),
-        sections.map(fold),
+        closed.map(([title, fields]) => folded(title, fields, draft.spec, show)),
       ),
+      faultLines(errors.filter(error => !placed.includes(error))),
     ];
   };
 }
@@ -133,13 +164,14 @@ function editor(draft) {
   });
   const change = (/** @type {Partial<Draft>} */ fields) => {
     Object.assign(draft, fields).keep();
-    for (const live of [preview, check]) live.reload(TYPING_MS);
+    for (const live of [preview, check, alerted.audience]) live.reload(TYPING_MS);
   };
   const cancel = () => {
     draft.discard();
     go(draft.base ? 'job' : 'jobs', draft.base?.name);
   };
-  const fields = form(draft, change, check);
+  const alerted = audienceOf(draft, change);
+  const fields = form(draft, change, check, alerted.draw);
   /** @type {() => Child} */
   let trial = () => null;
   return () => [
@@ -173,14 +205,11 @@ function editor(draft) {
           button(t`Try it once`, async () => (trial = await tryOut(draft))),
           button(t`Cancel`, cancel, '.plain'),
         ),
-        faultLines(check.problem?.errors.filter(({ pointer }) => !pointer.endsWith('/schedule')) ?? []),
+        draft.yaml !== undefined &&
+          faultLines(check.problem?.errors.filter(({ pointer }) => !pointer.endsWith('/schedule')) ?? []),
         !check.problem && warnings(warningsOf(draft, check.value?.results?.[0])),
       ),
-      h(
-        '.stack.beside',
-        card(t`Next starts`, loaded(preview, showPreview)),
-        h('p.quiet', link(t`Set up failure alerts in Policies.`, 'policies')),
-      ),
+      h('.stack.beside', card(t`Next starts`, loaded(preview, showPreview))),
     ),
     trial(),
   ];

@@ -20,6 +20,7 @@ const fields = () => [
   ['where', t`Nodes or tags; empty for any node`],
   ['user', t`User`],
   ['user_field', t`Lines include a user field`, 'flag'],
+  ['keep_output', t`Log output that lines redirect`, 'flag'],
 ];
 
 /** @param {string} action */

@@ -8,17 +8,17 @@ import { itemsUntil } from '../core/pages.js';
 import { address, choice, go, may, place } from '../core/place.js';
 import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
-import { lengthText, needsSeconds, now, timeText } from '../core/time.js';
+import { needsSeconds, now, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { difference } from '../editor/form.js';
 import { changes, expanded } from '../editor/spec.js';
 import { pauseReasons } from '../logic/agenda.js';
-import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
 import { currentFailure } from '../logic/history.js';
 import { pauseButtons, remove, rename, start } from '../parts/actions.js';
 import { backfill, backfillCard } from '../parts/backfills.js';
 import { chainCard, failedStepBanner } from '../parts/chain.js';
+import { audienceLine } from '../parts/audience.js';
 import { channelErrors } from '../parts/channel-errors.js';
 import { liveComparison } from '../parts/comparison.js';
 import { scriptCard, settingsCard } from '../parts/definition.js';
@@ -162,18 +162,6 @@ const actions = job => [
     ],
   ),
 ];
-
-/** @param {API.Audience} audience */
-function audienceLine({ items }) {
-  const told = (/** @type {API.AudienceItem} */ { policy, channel, to, after_ms: delay, failures }) => {
-    const who = addressText(channel, to);
-    const when = delay ? t`${who} after ${lengthText(delay)}` : failures > 1 ? who : t`${who} immediately`;
-    return link(failures > 1 ? t`${when}, on ${failures} or more failures in a row` : when, 'policy', policy);
-  };
-  return items.length
-    ? items.map((item, index) => [index > 0 && ' · ', told(item)])
-    : h('a.held', { href: address('channels') }, t`No one is notified`);
-}
 
 /**
  * @param {Job} job

@@ -4,6 +4,7 @@ spec:
   description: Fails every second time and is tried again.
   schedule: "30 * * * * *"
   shell: |
+    set -e
     echo "attempt $ROTA_ATTEMPT"
     [ $((ROTA_FENCE % 2)) -eq 0 ]
   retries:

@@ -116,6 +116,8 @@ class GuideReader:
             assert time.monotonic() < deadline, f"{line} should print {shown}, but exits with {self.exit_code} and prints:\n{printed}"
             time.sleep(0.5)
         print(f"$ {line}\n{printed}")
+        note = re.search("decides whether (a run|it) fails|is passed on as it is", " ".join(printed.split()))
+        assert not note or note[0] in " ".join(shown), f"{line} draws a note that its page does not show:\n{printed}"
         return printed
 
     def follow(self, page: Page) -> None:

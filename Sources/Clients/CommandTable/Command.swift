@@ -177,6 +177,8 @@ package struct Option: Equatable, Sendable {
     private(set) var requiredOptions: [String] = []
     /// The options that cannot be combined with this one.
     package private(set) var excluded: [String] = []
+    /// The section of help that lists it; `nil` for the first.
+    package var heading: String?
 
     package static func flag(_ name: String, short: Character? = nil, _ summary: String) -> Self {
         Self(name: name, short: short, kind: .flag, valueName: "", summary: summary)

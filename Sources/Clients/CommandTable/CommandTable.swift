@@ -20,6 +20,24 @@ package struct CommandTable: Equatable, Sendable {
     /// If the key is an existing command, the line is suggested when it gets an extra argument.
     let suggestedLines: [String: String]
 
+    /// The commands with which the program's help begins, such as `job add`.
+    package let commonCommands: [String]
+    /// The sections of the program's help, with the first words of their commands.
+    package let sections: [Section]
+
+    package struct Section: Equatable, Sendable {
+        let heading: String
+        package let words: [String]
+
+        /// - Parameters:
+        ///   - heading: The section's title.
+        ///   - words: The first words of its commands, divided by spaces.
+        package init(_ heading: String, _ words: String) {
+            self.heading = heading
+            self.words = words.split(separator: " ").map(String.init)
+        }
+    }
+
     /// - Precondition: Command paths are unique, and no nonempty path is a prefix of another.
     package init(
         program: String,
@@ -29,8 +47,11 @@ package struct CommandTable: Equatable, Sendable {
         commands: [Command],
         globalOptions: [Option] = [],
         synonyms: [String: [String]] = [:],
-        suggestedLines: [String: String] = [:]
+        suggestedLines: [String: String] = [:],
+        commonCommands: [String] = [],
+        sections: [Section] = []
     ) {
+        (self.commonCommands, self.sections) = (commonCommands, sections)
         self.program = program
         self.version = version
         self.summary = summary

@@ -1,5 +1,7 @@
 // Help, laid out from the table in 80 columns.
 
+internal import Vocabulary
+
 extension CommandTable {
     private static let width = 80
 
@@ -15,19 +17,30 @@ extension CommandTable {
         let title = command.path.isEmpty ? summary : command.summary
         var sections = ["\(name(of: command.path)): \(title)"]
         sections.append("Usage: \(usage(of: command))")
-        if !command.details.isEmpty {
-            let paragraphs = command.details.split(separator: "\n").map { paragraph in
-                Self.wrapped(String(paragraph), width: Self.width).joined(separator: "\n")
-            }
-            sections.append(paragraphs.joined(separator: "\n"))
+        let paragraphs = command.details.split(separator: "\n").map { paragraph in
+            Self.wrapped(String(paragraph), width: Self.width).joined(separator: "\n")
         }
-        if !command.examples.isEmpty {
-            let lines = command.examples.flatMap { ["  \($0.line)", "      \($0.purpose)"] }
-            sections.append((["Examples:"] + lines).joined(separator: "\n"))
-        }
+        let details = paragraphs.isEmpty ? [] : [paragraphs.joined(separator: "\n")]
         let arguments = command.arguments.map { (left: $0.name, right: $0.summary) }
+        func rows(under heading: String?) -> [(left: String, right: String)] {
+            command.options.filter { $0.heading == heading }.map {
+                ($0.usage, Self.summary(of: $0))
+            }
+        }
+        let options = rows(under: nil)
+        let headings = command.options.compactMap(\.heading).withoutDuplicates
+        guard headings.isEmpty else {
+            // With so many options, only what most people need goes on the first screen.
+            sections += Self.section("Examples:", command.examples.prefix(2))
+            sections += Self.section("Arguments:", arguments)
+            sections += Self.section("Common options:", options) + details
+            sections += Self.section("More examples:", command.examples.dropFirst(2))
+            sections += headings.flatMap { Self.section("\($0):", rows(under: $0)) }
+            sections += Self.section("Global options:", globalRows)
+            return sections.joined(separator: "\n\n") + "\n"
+        }
+        sections += details + Self.section("Examples:", command.examples[...])
         sections += Self.section("Arguments:", arguments)
-        let options = command.options.map { (left: $0.usage, right: Self.summary(of: $0)) }
         if command.path.isEmpty {
             sections += Self.section("Options:", options + globalRows)
             sections += Self.section(
@@ -50,7 +63,19 @@ extension CommandTable {
             let list = below.isEmpty ? "" : ": \(below.joined(separator: ", "))"
             return (entry.word, entry.summary + list)
         }
-        sections += Self.section("Commands:", rows)
+        let groups = path.isEmpty ? self.sections : []
+        let common = commonCommands.map {
+            ($0, summary(of: $0.split(separator: " ").map(String.init)))
+        }
+        if path.isEmpty { sections += Self.section("Common commands:", common) }
+        for group in groups {
+            sections += Self.section(
+                "\(group.heading):",
+                rows.filter { group.words.contains($0.left) }
+            )
+        }
+        let others = rows.filter { row in !groups.contains { $0.words.contains(row.left) } }
+        sections += Self.section(groups.isEmpty ? "Commands:" : "Other commands:", others)
         if path.isEmpty { sections += Self.section("Global options:", globalRows) }
         sections.append("More help: \(name(of: path)) COMMAND --help")
         return sections.joined(separator: "\n\n") + "\n"
@@ -77,6 +102,11 @@ extension CommandTable {
         }
         if option.count == .repeated { text += "; may be repeated" }
         return text
+    }
+
+    private static func section(_ heading: String, _ examples: ArraySlice<Example>) -> [String] {
+        let lines = examples.flatMap { ["  \($0.line)", "      \($0.purpose)"] }
+        return lines.isEmpty ? [] : [([heading] + lines).joined(separator: "\n")]
     }
 
     /// A heading with two columns below it, or nothing for no rows.

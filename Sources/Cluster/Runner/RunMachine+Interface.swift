@@ -14,6 +14,8 @@ extension RunMachine {
         package var expectedStatus: [ClosedRange<Int>] = []
         /// Exit codes that count as success; empty: 0.
         package var successCodes: [Int32] = []
+        /// The search for output that fails a run which would otherwise succeed.
+        var failureSearch: LineSearch?
         /// The exit statuses with which the task reports that it had nothing to do.
         package var skips: [ExitStatus] = []
         /// For an approval, the outcome if it times out.
@@ -52,6 +54,10 @@ extension RunMachine {
             timeout = spec.timeout
             grace = spec.killGrace
             limits = spec.task.process?.limits ?? limits
+            // A spec with an invalid pattern cannot be decoded.
+            failureSearch = spec.task.process?.failurePattern.flatMap { text in
+                ifValid { try LineSearch(text) }
+            }
             if let task = spec.task.program {
                 successCodes = task.successCodes.map { Int32($0) }
                 skips = task.skipCodes.map { .code(Int32($0)) }

@@ -101,6 +101,12 @@ extension RunMachine {
         if let status, rules.skips.contains(status), !hasNoPod {
             return (.skipped, Reasons.endings.nothingToDo(status.description))
         }
+        if case .exit(.code(let code)) = ending, rules.verdict(forExitCode: code).0 == .succeeded,
+            let line = errorSearch?.matchingLine ?? outputSearch?.matchingLine
+        {
+            let stream = errorSearch?.matchingLine == nil ? "stdout" : "stderr"
+            return (.failed, Reasons.endings.outputMatched(line, stream))
+        }
         return switch ending {
         case .noRows: (.skipped, Reasons.endings.noRows())
         case .exit(.code(let code)): rules.verdict(forExitCode: code)

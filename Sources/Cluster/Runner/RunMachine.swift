@@ -76,8 +76,18 @@ package struct RunMachine: Equatable, Sendable {
     /// The message about processes that were left behind.
     private(set) var leftoverNote: Reason?
 
+    /// The searches in standard output and standard error, if the rules have one.
+    private(set) var outputSearch: LineSearch?
+    private(set) var errorSearch: LineSearch?
+
     package init(_ rules: Rules) {
         self.rules = rules
+        (outputSearch, errorSearch) = (rules.failureSearch, rules.failureSearch)
+    }
+
+    /// Searches what the task has printed for the pattern that fails it.
+    mutating func search(_ bytes: [UInt8], isError: Bool) {
+        if isError { errorSearch?.read(bytes) } else { outputSearch?.read(bytes) }
     }
 
     package var isFinished: Bool { phase == .finished }

@@ -385,7 +385,9 @@ package actor RunManager: EventLoopActor {
 
     func receive(_ event: TaskEvent, of run: RunID) {
         switch event {
-        case .output(let stream, let bytes): collect(bytes, from: stream, of: run)
+        case .output(let stream, let bytes):
+            if stream != .note { runs[run]?.machine.search(bytes, isError: stream == .err) }
+            collect(bytes, from: stream, of: run)
         case .result(let name, let value):
             logs[run]?.record(result: name, value)
             if !value.isEmpty { addNote("\(name) \(value)", in: run) }

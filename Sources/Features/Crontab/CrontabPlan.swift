@@ -2,6 +2,7 @@
 
 package import CronEval
 internal import Fields
+internal import Manifests
 package import Vocabulary
 
 /// The options of a crontab import.
@@ -15,7 +16,19 @@ package struct CrontabOptions: Equatable, Sendable {
     /// Fields added to every job's spec, such as `where` and `overlap`.
     package var members: [String: Value] = [:]
 
+    /// Whether a line's final redirection is removed, so that its output reaches the run's log.
+    package var keepsOutput = false
+
     package init() {}
+
+    /// The fields that a crontab and these options can express.
+    var ownedFields: OwnedFields {
+        let fields = [
+            "": "schedule time_zone description owner mailto jitter",
+            "shell": "input shell user directory environment",
+        ]
+        return OwnedFields(fields, and: Array(members.keys))
+    }
 
     /// The label of all jobs that come from crontabs with this prefix.
     package var label: String { prefix.isEmpty ? "crontab" : "crontab:\(prefix)" }
@@ -41,7 +54,7 @@ package struct CrontabPlan: Sendable {
     package struct Job: Sendable {
         package fileprivate(set) var name: String
         let entry: CrontabEntry
-        package let spec: Value
+        package fileprivate(set) var spec: Value
         /// The line's index in ``CrontabPlan/lines``.
         fileprivate let lineIndex: Int
 
@@ -120,7 +133,11 @@ package struct CrontabPlan: Sendable {
         jobs.append(Job(name: "", entry: entry, spec: spec, lineIndex: lines.count))
         let who = entry.user.map { ["runs as \($0)"] } ?? []
         let summary = Self.summary(of: entry.schedule) ?? schedule.summary
-        return .job(name: "", summary: summary, notes: who + entry.notes)
+        return .job(
+            name: "",
+            summary: summary,
+            notes: who + entry.notes + writer.notes(onOutputOf: entry)
+        )
     }
 
     /// Describes a schedule with `H`, whose times are unknown until the job exists; `nil` for
@@ -130,6 +147,23 @@ package struct CrontabPlan: Sendable {
         let own = zip(names, text.split(separator: " ")).filter { $0.1.contains("H") }.map(\.0)
         guard !text.hasPrefix("@"), !own.isEmpty else { return nil }
         return "at a job-specific \(own.joined(separator: " and ")) (\(text))"
+    }
+
+    /// Continues an `earlier` import: its jobs keep their names, and the fields that a crontab
+    /// cannot express.
+    ///
+    /// - Returns: The jobs whose line is gone.
+    @discardableResult
+    package mutating func resume(_ earlier: EarlierImport) -> [EarlierImport.Job] {
+        let match = earlier.match(jobs)
+        rename(match.names)
+        let (specs, owned) = (earlier.specs, options.ownedFields)
+        for index in jobs.indices {
+            guard let present = specs[jobs[index].name] else { continue }
+            let imported = jobs[index].spec.patched(by: ["shell": ["leftovers": .null]])
+            jobs[index].spec = owned.merge(imported, into: present)
+        }
+        return match.gone
     }
 
     /// Gives each job its name, in the order of ``jobs``.
@@ -172,8 +206,9 @@ private struct CrontabSpecWriter {
         }
         let settings = entry.settings
         let user = entry.user ?? options.user
+        let removed = options.keepsOutput ? removableRedirection(of: entry) : nil
         var task: [String: Value] = [
-            "command": .string(entry.command),
+            "command": .string(removed?.command ?? entry.command),
             "directory": .string(settings.directory ?? ShellTask.home),
             "environment": try environment(settings, of: user ?? "root"),
             "leftovers": .string(ShellTask.Leftovers.leave.rawValue),
@@ -188,10 +223,29 @@ private struct CrontabSpecWriter {
         // Even UTC is written out, or the tenant's zone would take its place.
         spec[JobSpec.name(of: \.timeZone)] = .string(settings.zone ?? options.zone ?? "UTC")
         spec["owner"] = settings.mailTo.map { .string($0) }
-        if !settings.mailboxes.isEmpty { spec["mailto"] = .of(settings.mailboxes) }
+        // The line mailed nothing, and must not begin to.
+        if !settings.mailboxes.isEmpty, removed == nil { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }
         if !entry.description.isEmpty { spec["description"] = .string(entry.description) }
         return .object(spec)
+    }
+
+    /// A note if the line sends its output elsewhere.
+    func notes(onOutputOf entry: CrontabEntry) -> [String] {
+        guard let target = OutputRedirection(in: entry.command)?.target else { return [] }
+        let isRemovable = removableRedirection(of: entry) != nil
+        if isRemovable, options.keepsOutput {
+            return ["its output goes to the run's log, and no longer to \(target)"]
+        }
+        let offer = isRemovable ? "; --keep-output changes that" : ""
+        return ["its output goes to \(target), and not to the run's log\(offer)"]
+    }
+
+    /// The line's redirection, unless it is what keeps the output, but not the errors, from a mail.
+    private func removableRedirection(of entry: CrontabEntry) -> OutputRedirection? {
+        OutputRedirection(in: entry.command).flatMap {
+            $0.includesErrors || entry.settings.mailboxes.isEmpty ? $0 : nil
+        }
     }
 
     /// The crontab's variables, and what cron sets besides.

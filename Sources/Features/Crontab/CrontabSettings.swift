@@ -1,5 +1,6 @@
 // Crontab variables, and their effect on the lines below them.
 
+internal import Manifests
 internal import Vocabulary
 
 /// The settings accumulated from the lines read so far.
@@ -104,8 +105,7 @@ package struct CrontabSettings: Equatable, Sendable {
         } else if name == "TZ" {
             note += "; it does not affect schedules (use --tz or CRON_TZ)"
         }
-        guard let dollar = value.firstIndex(of: "$") else { return note }
-        let variable = value[dollar...].prefix { !" :/;".contains($0) }
+        guard let variable = ShellTask.unexpandedText(in: value) else { return note }
         return "\(note); \(variable) is not expanded, by cron or by Rota"
     }
 

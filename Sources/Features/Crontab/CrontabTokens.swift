@@ -49,14 +49,3 @@ extension Substring {
         return word
     }
 }
-
-extension Unicode.Scalar {
-    /// Whether the scalar looks blank or is invisible, but is not whitespace to cron and shells.
-    fileprivate var isLookalikeSpace: Bool {
-        switch properties.generalCategory {
-        case .spaceSeparator: self != " "
-        case .format: [0xFEFF, 0x200B, 0x2060].contains(value)
-        default: false
-        }
-    }
-}

@@ -13,6 +13,7 @@ package struct EarlierImport {
         package let name: String
         package let version: Int64?
         let line: CommandNaming.Line
+        let spec: Value
         /// Whether the job has the import's label, which older releases did not set.
         package let isLabelled: Bool
     }
@@ -46,8 +47,19 @@ package struct EarlierImport {
             let schedule = listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
             let line = CommandNaming.Line(command: command, schedule: schedule)
             let (name, version) = (listing[.name]?.string ?? "", listing[.version]?.integer)
-            return Job(name: name, version: version, line: line, isLabelled: isLabelled)
+            return Job(
+                name: name,
+                version: version,
+                line: line,
+                spec: listing[.spec] ?? [:],
+                isLabelled: isLabelled
+            )
         }.sorted { $0.name < $1.name }
+    }
+
+    /// The specs of the jobs that are known to come from this crontab, by name.
+    var specs: [String: Value] {
+        Dictionary(jobs.filter(\.isLabelled).map { ($0.name, $0.spec) }) { first, _ in first }
     }
 
     /// Returns a predicate for whether a job, as the API lists it, may belong to one of `lines`.
@@ -99,11 +111,12 @@ package struct EarlierImport {
         return job.isLabelled || job.name.hasPrefix(CommandNaming.stem(of: program, prefix: prefix))
     }
 
-    /// The line's command, and the `runuser` form that older releases generated for a line with a
-    /// user.
+    /// The line's command, with and without its redirection, and the `runuser` form that older
+    /// releases generated for a line with a user.
     private static func identities(of line: CrontabPlan.Job) -> [CommandNaming.Line] {
         let entry = line.entry
-        var commands = [entry.command]
+        var commands =
+            [entry.command] + (OutputRedirection(in: entry.command).map { [$0.command] } ?? [])
         if let user = entry.user {
             let shell = entry.settings.shell ?? "/bin/sh"
             commands.append(

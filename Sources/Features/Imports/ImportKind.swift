@@ -2,6 +2,7 @@
 
 package import CronEval
 internal import Documents
+internal import Manifests
 package import Vocabulary
 
 /// A scheduler whose exported jobs can be imported; see `docs/start/imports.md` for the formats.
@@ -42,6 +43,44 @@ package enum ImportKind: String, CaseIterable, Sendable {
 
     /// The label added to every job imported from this scheduler.
     var label: String { "imported-from-\(rawValue)" }
+
+    /// The fields that this scheduler can express.
+    var ownedFields: OwnedFields {
+        let fields: [String: String] =
+            switch self {
+            case .systemd:
+                [
+                    "": "description jitter overlap misfire catch_up_window timeout kill_grace",
+                    "shell":
+                        "files success skip user directory umask nice environment limits leftovers",
+                ]
+            case .kubernetes:
+                [
+                    "":
+                        "labels overlap misfire start_deadline timeout kill_grace shards node_loss pod",
+                    "retries": "limit", "where": "tags",
+                    "shell": "directory environment limits",
+                    "container": "image argv entrypoint directory environment limits pull network",
+                ]
+            case .dkron:
+                [
+                    "": DkronJob.specFields.subtracting(["retries", "where", "shell", "http"])
+                        .joined(separator: " "),
+                    "retries": "limit", "where": "tags", "shell.limits": "memory",
+                    "shell": "environment directory input user",
+                    "http": "method url body headers expect expect_body",
+                ]
+            case .cronicle:
+                [
+                    "": "description owner labels after overlap shards timeout retries misfire "
+                        + SpecPath.catchUpWindow,
+                    "shell": "input shell user directory environment",
+                    "http": "method url body headers redirects expect_body",
+                ]
+            case .xxlJob: ["": XXLJob.specFields.joined(separator: " ") + " after"]
+            }
+        return OwnedFields(fields, and: ["schedule", SpecPath.timeZone])
+    }
 
     /// Translates and validates an export.
     ///

@@ -1,5 +1,6 @@
 // Checks imported jobs against the existing state of their tenant.
 
+internal import Manifests
 package import Vocabulary
 
 /// The defaults and the jobs that a tenant has before an import.
@@ -21,6 +22,7 @@ package struct ImportTarget {
 
     /// Adds conflicts with existing jobs, and inherited defaults, to the report of `job`.
     ///
+    /// A job that an earlier import made keeps the fields that its scheduler cannot express.
     /// `overwrites` allows replacing a job that was not created by an import of this `kind`.
     package func checkConflicts(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
         guard job.refusal == nil else { return }
@@ -46,6 +48,7 @@ package struct ImportTarget {
                 "it inherits the tenant's default \(name)"
             )
         }
+        if let present, isOwn { job.spec = kind.ownedFields.merge(job.spec, into: present.spec) }
     }
 
     /// Refuses a job that must stay paused for review if its current pause would expire by itself.

@@ -126,10 +126,12 @@ extension FlowStep {
     /// The value of `{{after.JOB.NAME}}` for this step's job, or the reason it may have been lost.
     ///
     /// The name `parts.X` yields a JSON array of the values that the shards reported for `X`, in
-    /// shard order. For an unsharded step, the array holds its single value.
+    /// shard order. For an unsharded step, the array holds its single value. `state` is how the
+    /// step has ended, unless its task has set a result of that name.
     func result(_ name: String) -> (value: String?, loss: ResultLoss?) {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }
+        if name == InputName.stateResult { return (state.rawValue, nil) }
         let unknown: ResultLoss? = isRebuilt ? .forgotten : nil
         guard name.hasPrefix(ResultName.shardsPrefix) else { return (nil, unknown) }
         let own = String(name.dropFirst(ResultName.shardsPrefix.count))

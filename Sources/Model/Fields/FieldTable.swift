@@ -60,6 +60,16 @@ package struct FieldTable<Owner: Document>: Sendable {
         return table
     }
 
+    /// Returns a copy that answers an unknown name with the `common` fields, and then the `others`
+    /// under their headings.
+    package func grouping(common: [String], _ others: [String: [String]]) -> Self {
+        assert(common.allSatisfy(known.contains), "\(common) are not all fields")
+        let groups = others.sorted { $0.key > $1.key }.map { heading, names in
+            "\(heading) (\(names.filter { !common.contains($0) }.joined(separator: ", ")))"
+        }
+        return modified(self) { $0.known.groups = (common, groups.joined(separator: "; ")) }
+    }
+
     /// Returns a copy with a `check` of the whole document.
     package func checked(
         _ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void

@@ -12,6 +12,9 @@ package struct KnownNames: Sendable {
     /// Specific advice for some names that are not fields of this mapping.
     var advice: [String: Reason] = [:]
 
+    /// For a mapping with many fields: those that most people need, and a list of the others.
+    var groups: (common: [String], others: String)?
+
     /// Creates the set; each name gets the synonyms of the field of that name in `fields`.
     package init(_ names: [String], like fields: [FieldDescription] = []) {
         ordered = names
@@ -47,6 +50,8 @@ package struct KnownNames: Sendable {
         return Reasons.validation.unknownField(
             unknownName.forDisplay,
             near,
+            near == nil ? groups?.common ?? [] : [],
+            near == nil ? groups?.others : nil,
             near == nil ? ordered : []
         )
     }

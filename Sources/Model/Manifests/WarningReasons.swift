@@ -132,6 +132,17 @@ package final class WarningReasons: Catalogue {
         with rota job list
         """
     )
+    package let policyUndone = Sentence<String, String, [String]>(
+        "policy-undone",
+        """
+        policy/{other} alerts the same people sooner about {job}, since all policies apply. To \
+        calm the jobs under every policy: rota job set {words/ }
+        """
+    )
+    package let lookalikeSpace = Sentence<String>(
+        "lookalike-space",
+        "the command contains {code}, which a shell does not treat as a space"
+    )
     package let tenantSettingsKept = PlainSentence(
         "tenant-settings-kept",
         """

@@ -22,7 +22,7 @@ package struct BytePattern: Equatable, Sendable {
         case either(Int, Int)
     }
 
-    private let steps: [Step]
+    let steps: [Step]
     /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.
     package let usesNewerSyntax: Bool
 
@@ -54,10 +54,10 @@ package struct BytePattern: Equatable, Sendable {
     }
 
     /// The bytes on both sides of a place in the text.
-    private typealias Gap = (before: UInt8?, after: UInt8?)
+    typealias Gap = (before: UInt8?, after: UInt8?)
 
     /// Adds threads at `start` and at all steps reachable without input; returns `true` on a match.
-    private func add(_ start: Int, to threads: inout Threads, in gap: Gap) -> Bool {
+    func add(_ start: Int, to threads: inout Threads, in gap: Gap) -> Bool {
         var waiting = [start]
         while let position = waiting.popLast() {
             guard threads.insert(position) else { continue }
@@ -80,7 +80,7 @@ package struct BytePattern: Equatable, Sendable {
 }
 
 /// The set of pattern positions that are currently being tried.
-private struct Threads {
+struct Threads {
     private(set) var positions: [Int] = []
     private var isMember: [Bool]
 

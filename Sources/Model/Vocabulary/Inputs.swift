@@ -4,6 +4,8 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
+    /// The result that every upstream job has: how it has ended.
+    package static let stateResult = "state"
     /// The input that holds the payload of the timer that started the run.
     package static let payload = RunVariable.payload.rawValue
     /// The input that holds the timer's version number, if the timer has been replaced.
@@ -46,6 +48,8 @@ package struct JobParameter: Hashable, Sendable {
         case text, integer, number, boolean, date, multiline
     }
 
+    /// The value of a `date` that stands for the day of the run's scheduled time.
+    package static let scheduledDay = "{{\(RunVariable.scheduledDay.rawValue)}}"
     package static let valueBytes = 1_024
     package static let multilineBytes = 16_384
     /// How many `multiline` parameters a job may have, which bounds the size of its runs' records.
@@ -63,8 +67,14 @@ package struct JobParameter: Hashable, Sendable {
 
     package init() {}
 
+    /// Whether `value` stands for the scheduled day, which no restriction could be checked against.
+    package func isScheduledDay(_ value: String?) -> Bool {
+        kind == .date && value == Self.scheduledDay && choices.isEmpty && pattern == nil
+    }
+
     /// Describes the expected value if `value` is invalid; returns `nil` if it is valid.
     package func advice(on value: String) -> String? {
+        if isScheduledDay(value) { return nil }
         if kind == .multiline {
             let line = value.withSpacesForBreaks
             guard line.utf8.count <= Self.multilineBytes, line == line.sanitized else {
@@ -243,6 +253,28 @@ extension String {
 extension JobSpec {
     package var hasMultilineParameters: Bool {
         flow.parameters.values.contains { $0.kind == .multiline }
+    }
+
+    /// Whether the job uses a field or a value that releases before 0.5.0 cannot read.
+    package var hasExtendedFields: Bool {
+        let directory = if case .shell(let shell) = task { shell.directory } else { String?.none }
+        return alerts != JobAlerts() || task.process?.failurePattern != nil
+            || directory?.hasPrefix(ShellTask.home + "/") == true
+            || flow.parameters.contains { name, parameter in
+                ([parameter.defaultValue] + flow.scheduleParameters.map { $0[name] }).contains(
+                    where: parameter.isScheduledDay
+                )
+            }
+    }
+
+    /// Returns `inputs` with `day` for each date that stands for it; without one, those are unset.
+    package func resolvingDays(in inputs: [String: String], as day: String?) -> [String: String] {
+        var inputs = inputs
+        for (name, parameter) in flow.parameters
+        where parameter.isScheduledDay(inputs[InputName.parameter(name)]) {
+            inputs[InputName.parameter(name)] = day
+        }
+        return inputs
     }
 
     /// Returns the reason why a run cannot start with `inputs`, or `nil` if it can.

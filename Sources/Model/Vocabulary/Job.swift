@@ -117,6 +117,7 @@ package struct JobSpec: Hashable, Sendable {
     /// The policy that decides which eligible node claims first.
     package var route = RoutePolicy.spread
     package var keep = Retention()
+    package var alerts = JobAlerts()
     package var flow = FlowSpec()
     package var timers: TimerSpec?
     /// The job's webhook; if it is set, so is `timers`.
@@ -144,10 +145,22 @@ package indirect enum TaskSpec: Hashable, Sendable {
     case ping(PingTask)
 }
 
+/// How one job restrains the alerts of all policies that select it.
+package struct JobAlerts: Hashable, Sendable {
+    /// How many runs in a row must fail before anybody is alerted.
+    package var failuresInARow = 1
+    /// The hours without alerts in the job's time zone, such as `22:00-07:00`.
+    package var quiet: String?
+
+    package init() {}
+}
+
 /// How often and how soon a failed run is tried again.
 package struct RetryPolicy: Hashable, Sendable {
     package var limit = 0
     /// The first delay, which doubles up to `backoffLimit`; jitter shortens each by up to half.
+    ///
+    /// If the two are equal, the delay is fixed.
     package var backoff = Duration.seconds(1)
     package var backoffLimit = Duration.seconds(300)
 

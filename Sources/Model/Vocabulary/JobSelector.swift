@@ -84,6 +84,13 @@ package struct JobSelector: Equatable, Sendable {
         !word.hasPrefix("!") && Term(word).pattern?.hasWildcard == false
     }
 
+    /// The terms that select the same jobs; `nil` if that takes several conditions at once.
+    package var words: [String]? {
+        let terms = required.isEmpty ? included : required
+        guard required.isEmpty || required.count == 1 && included == [Term("*")] else { return nil }
+        return terms.map(\.description) + excluded.map { "!\($0)" }
+    }
+
     /// Whether the names of jobs are enough to decide.
     package var isByName: Bool { (included + excluded + required).allSatisfy { $0.pattern != nil } }
 

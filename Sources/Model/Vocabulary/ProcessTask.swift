@@ -16,6 +16,8 @@ package protocol ProcessTask: ProgramTask {
     /// The host user to run as; `nil` for the node's task user.
     var user: String? { get set }
     var limits: TaskLimits { get set }
+    /// A ``BytePattern`` that fails the run if a line of its output matches.
+    var failurePattern: String? { get set }
 }
 
 extension TaskSpec {

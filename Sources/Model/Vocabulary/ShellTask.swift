@@ -46,6 +46,7 @@ package struct ShellTask: Hashable, ProcessTask {
     package var successCodes: [Int] = []
     /// Exit codes by which the task says that it had nothing to do.
     package var skipCodes: [Int] = []
+    package var failurePattern: String?
     package var leftovers = Leftovers.end
     /// Whether the user wrote `leftovers: end`, which is also the default.
     package var endsLeftoversOnPurpose = false
@@ -116,5 +117,16 @@ extension JobSpec {
     /// The script and the files of its task.
     package var attached: [TaskFile] {
         if case .shell(let task) = task { task.attached } else { [] }
+    }
+}
+
+extension Unicode.Scalar {
+    /// Whether the scalar looks blank or is invisible, but is not whitespace to cron and shells.
+    package var isLookalikeSpace: Bool {
+        switch properties.generalCategory {
+        case .spaceSeparator: self != " "
+        case .format: [0xFEFF, 0x200B, 0x2060].contains(value)
+        default: false
+        }
     }
 }

@@ -489,6 +489,12 @@ package struct DispatchMachine: Sendable {
         order.body = job.body
         order.secrets = job.secrets
         order.localTime = localTime ?? scheduler.localTime(of: grant, job.spec)
+        if !job.spec.flow.parameters.isEmpty {
+            order.grant.inputs = job.spec.resolvingDays(
+                in: order.grant.inputs,
+                as: order.localTime?.day
+            )
+        }
         order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order
     }

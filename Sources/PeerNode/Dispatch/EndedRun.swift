@@ -60,12 +60,13 @@ package struct EndedRun: Sendable {
 
 extension RetryPolicy {
     /// Returns the delay before `attempt`: ``backoff``, doubled for each earlier retry up to a
-    /// limit, and then randomly shortened by up to half.
+    /// limit, and then randomly shortened by up to half. One that cannot double is fixed.
     ///
     /// `attempt` is the upcoming attempt, from 2. `chance` is a random number in `[0, 1)`.
     ///
     /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.
     func delay(beforeAttempt attempt: Int, chance: Double) -> Duration {
+        guard backoff != backoffLimit else { return backoff }
         let doublings = min(max(0, attempt - 2), 30)
         let ceiling = min(backoffLimit, backoff * (1 << doublings))
         // Half of the delay is fixed, so that a failing task is never retried immediately.

@@ -6,10 +6,11 @@ import subprocess
 from datetime import date, timedelta
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Browser, expect
 
 from browser import Tab
 from cluster import ROOT, Cluster, eventually, free_port, is_listening
+from providers import Providers
 from showcase import finish, job_path
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("console")]
@@ -68,6 +69,48 @@ def test_from_a_sentence_to_the_first_run(tab: Tab, cluster: Cluster) -> None:
     cluster.ask("DELETE", "jobs/salute")
 
 
+def test_a_nightly_job_with_an_alert_from_the_first_screen(tab: Tab, cluster: Cluster) -> None:
+    tab.open("edit")
+    tab.type("Name", "nightly-export")
+    tab.type("Command", "exit 1")
+    tab.type("Schedule", "every day at 3am")
+    tab.expect_refusal(422)
+    tab.type("Timeout", "soon")
+    expect(tab.page.locator("label:has([name=timeout]) .fault")).to_be_visible()
+    expect(tab.page.locator("form .refusal")).to_have_count(0)
+    tab.type("Timeout", "20m")
+    tab.type("Retries", "2")
+    tab.type("Failed runs before an alert", "2")
+    tab.page.get_by_label("If the previous run is still active").select_option(label="Wait for it to end")
+    tab.page.get_by_label("Task").select_option("script")
+    expect(tab.page.locator("[name='shell.command']")).to_have_count(0)
+    tab.page.get_by_label("Task").select_option("command")
+    expect(tab.page.locator("details[open], .fault")).to_have_count(0)
+    tab.examine("editor-nightly")
+    tab.press("Save")
+    tab.sees("Not run yet")
+    expected = {"shell": "exit 1", "timeout": "20m", "retries": 2, "alerts": {"after": 2}, "overlap": "queue"}
+    assert spec_of(cluster, "nightly-export") == expected | {"schedule": "0 3 * * *"}
+    tab.page.close()
+    cluster.ask("DELETE", "jobs/nightly-export")
+
+
+def test_choose_who_is_alerted_where_no_policy_does(browser: Browser) -> None:
+    with Cluster() as cluster, Tab(browser, cluster) as tab:
+        providers = Providers()
+        cluster.rota("channel", "add", "ops", "--type", "webhook", "--url", f"{providers.url}/ops")
+        tab.open("edit")
+        tab.type("Name", "export")
+        tab.type("Command", "exit 1")
+        tab.type("Failed runs before an alert", "2")
+        tab.page.get_by_label("Who is alerted").select_option("ops")
+        tab.press("Save")
+        tab.sees("on 2 or more failures in a row")
+        for _ in range(2):
+            cluster.rota("job", "run", "export", "--wait", codes=(6,))
+        eventually(lambda: providers.calls["ops"])
+
+
 def test_edit_yaml_while_somebody_else_is_faster(tab: Tab, cluster: Cluster) -> None:
     cluster.add({"shared": {"shell": "true", "owner": "ada"}})
     tab.open("edit/shared")
@@ -116,7 +159,7 @@ def test_give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> 
     tab.press("Jobs", "link")
     tab.press("New job", "link")
     tab.type("Name", "beat")
-    tab.press("Ping")
+    tab.page.get_by_label("Task").select_option("ping")
     tab.press("Save")
     tab.sees("Not run yet")
     tab.sees(spec_of(cluster, "beat")["ping"]["uuid"])

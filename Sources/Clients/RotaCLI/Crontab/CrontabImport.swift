@@ -22,16 +22,17 @@ struct CrontabImport: CommandHandler {
     private func apply(_ plan: inout CrontabPlan) async throws(Failure) {
         let options = plan.options
         var removed: [EarlierImport.Job] = []
-        var overwritten: [String] = []
+        var changes = AppliedView()
         if !plan.jobs.isEmpty {
             let query = JobsQuery(containing: options.prefix)
             let present = try await api.list(Endpoints.jobs(query: query))
-            let match = EarlierImport(present.map(\.value), options).match(plan.jobs)
-            plan.rename(match.names)
-            removed = match.gone
-            overwritten = try await CrontabRequests(session: session).dryRun(&plan)
+            removed = plan.resume(EarlierImport(present.map(\.value), options))
+            changes.results = try await CrontabRequests(session: session).dryRun(&plan)
         }
         printPlan(plan)
+        if format.isForPeople, session.settings.verbosity != .quiet {
+            session.printWrapped(changes.text(styler), indent: 6)
+        }
         guard !plan.jobs.isEmpty else { return session.printNote("There is nothing to import.") }
         let target = await ifAvailable { try await ForeignImport(session: session).target() }
         let defaults = (target?.defaults ?? [:]).keys.filter {
@@ -48,7 +49,7 @@ struct CrontabImport: CommandHandler {
             session.printNote("No longer in the crontab: \(names). --prune deletes them.")
             removed = []
         }
-        try confirm(overwritten, removed)
+        try confirm(changes.results.map(\.name), removed)
         try await CrontabRequests(session: session).add(plan)
         try await CrontabRequests(session: session).delete(removed)
     }
@@ -76,6 +77,7 @@ struct CrontabImport: CommandHandler {
                 "--prefix \(options.prefix.quoted) is too long. Use a shorter one, such as web1/"
             )
         }
+        options.keepsOutput = given.flag("keep-output")
         options.user = try user()
         options.zone = try zone(for: file)
         options.members = try SpecDocument.policies(given)

@@ -13,18 +13,18 @@ struct CrontabRequests: CommandHandler {
 
     let session: Session
 
-    /// Validates all jobs in a dry run, marks the rejected ones in `plan`, and returns the names of
-    /// existing jobs that would change.
-    func dryRun(_ plan: inout CrontabPlan) async throws(Failure) -> [String] {
+    /// Validates all jobs in a dry run, marks the rejected ones in `plan`, and returns how the
+    /// existing jobs would change.
+    func dryRun(_ plan: inout CrontabPlan) async throws(Failure) -> [AppliedView.Result] {
         let query = ApplyQuery { $0.dryRun.isDryRun = true }
         while !plan.jobs.isEmpty {
-            var changed: [String] = []
+            var changed: [AppliedView.Result] = []
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
                     let request = Endpoints.apply(query: query, body: ApplyRequest(Array(batch)))
                     let response = try await api.change(request).response
-                    changed += response.results.filter { $0.action == .update }.map(\.name)
+                    changed += response.results.filter { $0.action == .update }
                 } catch {
                     let found = errors(of: error, in: batch)
                     // Errors such as failed authentication do not belong to any line.

@@ -40,6 +40,7 @@ package enum DevExamples {
             description: Begins a chain, and hands a result on.
             schedule: "@every 2m"
             shell: |
+              set -e
               echo "reading the orders of $ROTA_SCHEDULED_AT"
               echo "::set rows=1200"
         - name: orders/check
@@ -63,6 +64,7 @@ package enum DevExamples {
             schedule: "0 3 * * *"
             retries: {limit: 1, backoff: 2s}
             shell: |
+              set -e
               echo "copying to /mnt/archive"
               echo "error: no space left on device" >&2
               exit 28

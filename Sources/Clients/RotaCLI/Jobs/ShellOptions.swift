@@ -62,7 +62,7 @@ enum ShellOptions {
             }
             codes.append(.integer(code))
         }
-        if !codes.isEmpty { task[\.successCodes] = .array(codes) }
+        if !codes.isEmpty { task[\.success] = .array(codes) }
         return task.members
     }
 }

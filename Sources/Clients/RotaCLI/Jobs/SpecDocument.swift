@@ -46,6 +46,9 @@ enum SpecDocument {
         retries[\.limit] = given.numberValue("retries")
         retries[\.backoff] = given.durationValue("backoff")
         spec[\.retries] = retries.value
+        var alerts = WrittenFields<JobAlerts>()
+        alerts[\.failuresInARow] = given.numberValue("alert-after")
+        spec[\.alerts] = alerts.value
         spec[\.storeLoss] = given.textValue("store-loss")
         spec[\.route] = given.textValue("route")
         for members in [rules(session), flow(given), try policies(given)] {

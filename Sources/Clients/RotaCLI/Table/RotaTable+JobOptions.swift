@@ -7,10 +7,22 @@ internal import Vocabulary
 
 extension RotaTable {
     /// The options of `job add`.
-    static let jobOptions =
-        scheduleOptions + JobNextCommand.ruleOptions + [SpecDocument.cooldownOption]
-        + shellOptions + ContainerOptions.all + httpOptions + sqlOptions
-        + policyOptions
+    static let jobOptions: [Option] = sections.flatMap { heading, options -> [Option] in
+        options.map { option in
+            modified(option) { $0.heading = commonOptions.contains(option.name) ? nil : heading }
+        }
+    }
+
+    private static let sections: [(heading: String, options: [Option])] = [
+        ("Schedule", scheduleOptions + JobNextCommand.ruleOptions + [SpecDocument.cooldownOption]),
+        ("Commands and containers", shellOptions + ContainerOptions.all),
+        ("HTTP and SQL", httpOptions + sqlOptions),
+        ("Failures, nodes and dependencies", policyOptions),
+    ]
+
+    private static let commonOptions: Set = [
+        "schedule", "every", "tz", "shell", "http", "timeout", "retries", "alert-after", "label",
+    ]
 
     private static let scheduleOptions: [Option] = [
         SpecDocument.scheduleOption.excluding("every", "at"), SpecDocument.interval.excluding("at"),
@@ -31,7 +43,7 @@ extension RotaTable {
         .repeated("argv", "WORD", "Run a program without a shell: its name, then each argument"),
         .file("script", "Store this script with the job and run it; needs a #! line")
             .excluding("shell", "argv", "image"),
-        .text("dir", "PATH", "The working directory; a quoted '~' means the job user's home")
+        .text("dir", "PATH", "The working directory; a quoted '~/' means the job user's home")
             .requiringCommand,
         .repeated("env", "KEY=VALUE", "Set an environment variable").requiringCommand,
         .text("input", "TEXT", "The command's standard input").requiringCommand,
@@ -119,8 +131,10 @@ extension RotaTable {
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
         .duration(
             "backoff",
-            "The delay before the first retry; doubles each time, and is shortened at random"
+            "The delay before the first retry; under 5m it doubles each time, and is "
+                + "shortened at random"
         ),
+        .number("alert-after", "N", "Alert only when N runs in a row have failed", in: 1...1_000),
         overlapOption, misfireOption,
         policy(\.nodeLoss, "What to do when a run's node dies"),
         .text(

@@ -172,7 +172,7 @@ extension RotaTable {
         "Import a crontab",
         details: "Imports each line as a job. If it cannot import a line, the command says why "
             + "and exits with 1 at the end. The jobs run as under cron: as the user, in the "
-            + "home folder. Importing again applies only the changes in the crontab. All "
+            + "home folder. Importing again keeps the fields that a crontab cannot express. All "
             + "imported jobs get a label, so that you can delete them together.",
         arguments: [
             Argument(
@@ -198,6 +198,10 @@ extension RotaTable {
             ),
             .text("prefix", "TEXT", "A prefix for all job names, such as web1/"), onNode, onTag,
             overlapOption, misfireOption,
+            .flag(
+                "keep-output",
+                "Remove a final > /dev/null or >> FILE.log, so that Rota logs the output"
+            ),
             .flag("prune", "Delete previously imported jobs that are no longer in the crontab"),
             confirmed,
         ],

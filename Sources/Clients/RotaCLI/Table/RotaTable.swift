@@ -37,7 +37,18 @@ package enum RotaTable {
         commands: verbs.map(\.command) + localCommands,
         globalOptions: GlobalOption.all,
         synonyms: synonyms,
-        suggestedLines: suggestedLines
+        suggestedLines: suggestedLines,
+        commonCommands: [
+            "dev", "status", "job add", "job list", "job set", "job run", "job pause", "run list",
+            "run logs", "why", "channel add", "apply", "console",
+        ],
+        sections: [
+            .init("Jobs and runs", "next why job run kill backfill window calendar pool secret"),
+            .init("Alerts", "channel template policy message incident silence watchdog"),
+            .init("Manifests and applications", "apply diff export schema timer hook worker"),
+            .init("The cluster", "dev status doctor node cluster context"),
+            .init("People", "tenant user token console whoami audit"),
+        ]
     )
 
     /// Maps the name of a command or option to the words that users may type for it by mistake.

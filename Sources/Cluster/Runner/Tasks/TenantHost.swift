@@ -46,10 +46,10 @@ struct TenantHost: Sendable {
     ) throws(SpawnError) -> ChildCommand {
         var task = spec
         task.user = spec.user ?? taskUser
-        if spec.directory == ShellTask.home {
+        if let directory = spec.directory, directory.hasPrefix(ShellTask.home) {
             // The home directory is host-specific; resolve it first, so the rule checks that path.
             let home = (try task.user.map(Self.lookUp) ?? .own).home
-            task.directory = home.isEmpty ? "/" : home
+            task.directory = (home + directory.dropFirst()).nonEmpty ?? "/"
         }
         let permit = try suggestingOtherNodes {
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? Self.ownName)

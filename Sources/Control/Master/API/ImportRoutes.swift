@@ -17,9 +17,7 @@ struct ImportRoutes: RouteGroup {
         Route(Endpoints.importCrontab, .to(.applyManifests)) { request in
             let call = request.call
             var plan = try plan(request.body)
-            plan.rename(
-                EarlierImport(try await jobs(like: plan, call), plan.options).match(plan.jobs).names
-            )
+            plan.resume(EarlierImport(try await jobs(like: plan, call), plan.options))
             let applied = try await operations.manifests.apply(
                 plan.manifests,
                 as: caller(request),
@@ -43,6 +41,7 @@ struct ImportRoutes: RouteGroup {
         options.prefix = request.prefix
         options.zone = request.timeZone
         options.user = request.user
+        options.keepsOutput = request.keepsOutput
         options.members = request.sharedFields
         return try CrontabPlan(
             reading: text,
@@ -60,11 +59,12 @@ struct ImportRoutes: RouteGroup {
     /// The existing jobs that an earlier import of this crontab may have created.
     private func jobs(like plan: CrontabPlan, _ call: Call) async throws(Problem) -> [Value] {
         let matches = EarlierImport.matcher(for: plan.jobs)
+        let names = Set(plan.jobs.map(\.name))
         var jobs: [Value] = []
         try await master.replica.forEach(.job, in: call.tenant) { record in
             guard record.key.name.hasPrefix(plan.options.prefix) else { return }
             let job = ObjectDocument.value(of: record)
-            if matches(job) { jobs.append(job) }
+            if matches(job) || names.contains(record.key.name) { jobs.append(job) }
         }
         return jobs
     }

@@ -18,13 +18,16 @@ struct AudienceRoutes: RouteGroup {
             let caller = caller(request)
             // An app's token may read its jobs, but not policies or the addresses in them.
             if let app = caller.app { throw Problems.callers.tokenForApp(app) }
-            let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
-            let rules = try await operations.messages.messageRules(caller)
+            let query = request.query
+            let spec =
+                query.isDraft
+                ? nil : try await master.editor.job(request.path, tenant: caller.tenant).job.spec
             var view = AudienceView()
-            view.items = rules.audience(
-                of: record.key,
-                owner: job.spec.owner,
-                labels: job.spec.labels
+            view.items = try await operations.messages.messageRules(caller).audience(
+                of: request.key(.job),
+                owner: spec?.owner ?? query.owner,
+                labels: spec?.labels ?? query.labels,
+                alerts: spec?.alerts ?? JobAlerts()
             )
             return view
         }

@@ -38,6 +38,9 @@ struct GatedFeature: Sendable {
         job(.containerOptions, "map_user, init, shared_memory or registry_password") {
             $0.hasNewerContainerFields
         },
+        job(.extendedJobFields, "alerts, unless_output, ~/ or {{scheduled_day}} as a date") {
+            $0.hasExtendedFields
+        },
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

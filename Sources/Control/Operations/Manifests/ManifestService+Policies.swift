@@ -18,10 +18,12 @@ extension ManifestService {
             steps[index].edit.flatMap(PolicySpec.init).map { (index: index, spec: $0) }
         }.filter(\.spec.selectsJobs)
         guard !saved.isEmpty else { return }
+        let edits = steps.compactMap(\.edit)
+        let all = try await policies(in: tenant, after: edits)
         let jobs = try await editor.candidates(
-            for: saved.map(\.spec.selector),
+            for: all.map(\.spec.selector),
             in: tenant,
-            after: steps.compactMap(\.edit)
+            after: edits
         )
         for (index, policy) in saved {
             let selection = SelectionView(of: policy.selector, among: jobs)
@@ -30,7 +32,30 @@ extension ManifestService {
             if selection.count == 0 || !idle.isEmpty {
                 steps[index].warnings.append(Reasons.warnings.selectsNothing(idle))
             }
+            let own = jobs.filter(policy.selector.matches)
+            for (name, other) in all {
+                let edits = policy.calmUndone(by: other)
+                guard !edits.isEmpty, let job = own.first(where: other.selector.matches) else {
+                    continue
+                }
+                let command = (policy.selector.words ?? selection.names).map(\.shellQuoted) + edits
+                steps[index].warnings.append(Reasons.warnings.policyUndone(name, job.name, command))
+                break
+            }
         }
+    }
+
+    /// The policies of `tenant` as they will be after `edits`.
+    private func policies(
+        in tenant: String,
+        after edits: [ObjectEdit]
+    ) async throws(Problem) -> [(name: String, spec: PolicySpec)] {
+        var found: [String: PolicySpec] = [:]
+        try await editor.replica.forEach(.policy, in: tenant) { record in
+            found[record.key.name] = PolicySpec(lenient: ObjectDocument.spec(of: record) ?? .null)
+        }
+        for edit in edits where edit.key.kind == .policy { found[edit.key.name] = PolicySpec(edit) }
+        return found.sorted { $0.key < $1.key }.map { ($0, $1) }
     }
 }
 

@@ -131,6 +131,10 @@ package struct Incident: Equatable, Sendable {
         labels = job?.labels ?? []
         facts = [Self.reasonFact: reason.truncated(to: 300)]
         self[.owner] = job?.owner
+        if let job, job.alerts != JobAlerts() {
+            self[.alertAfter] = "\(job.alerts.failuresInARow)"
+            (self[.quiet], self[.quietZone]) = (job.alerts.quiet, job.timeZone)
+        }
         self[.run] = run?.id.text
         self[.node] = run?.node.text
         self[.instant] = run?.key.scheduledTime.description
@@ -205,6 +209,8 @@ extension Incident {
     /// The keys of ``facts`` that Rota's own logic depends on.
     package enum Fact: String, Sendable {
         case run, node, instant, attempt, shard, owner
+        /// The job's `alerts`, and the time zone of its quiet hours.
+        case alertAfter = "alerts_after", quiet = "alerts_quiet", quietZone = "alerts_zone"
         /// When a scheduled time was last skipped because of overlap.
         case overlap
         /// Present if the job missed its turn after an upstream job because it was paused.

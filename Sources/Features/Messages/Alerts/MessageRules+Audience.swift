@@ -39,9 +39,17 @@ extension MessageRules {
     }
 
     /// The levels notified if `job` fails, earliest first, omitting any that reach no recipient.
-    package func audience(of job: ObjectKey, owner: String, labels: [String]) -> [Audience] {
+    package func audience(
+        of job: ObjectKey,
+        owner: String,
+        labels: [String],
+        alerts: JobAlerts = JobAlerts()
+    ) -> [Audience] {
         policies(forFailuresOf: job, owner: owner, labels: labels)
             .flatMap { audience(of: $0, owner: owner, in: job.tenant) }
+            .map {
+                modified($0) { $0.failuresInARow = max($0.failuresInARow, alerts.failuresInARow) }
+            }
             .sorted { ($0.failuresInARow, $0.wait) < ($1.failuresInARow, $1.wait) }
     }
 
@@ -109,7 +117,7 @@ package struct AlertCoverage {
 
     package init(_ rules: MessageRules) { self.rules = rules }
 
-    /// Whether ``MessageRules/audience(of:owner:labels:)`` would be non-empty.
+    /// Whether ``MessageRules/audience(of:owner:labels:alerts:)`` would be non-empty.
     package mutating func covers(_ job: ObjectKey, owner: String, labels: [String]) -> Bool {
         for policy in rules.policies(forFailuresOf: job, owner: owner, labels: labels) {
             if reach[policy.name]?[owner] == nil {

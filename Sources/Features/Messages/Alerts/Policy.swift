@@ -48,7 +48,7 @@ package struct Policy: Sendable {
     /// Whether the policy subscribes to individual run outcomes such as `notice`.
     func wantsNotice(_ notice: Incident, at now: Instant, offset: ZoneOffset) -> Bool {
         (kinds.contains(.succeeded) || !notice.topic.kind.needsAction) && matches(notice, at: now)
-            && !isQuiet(at: now, offset)
+            && !isQuiet(about: notice, at: now, offset)
     }
 
     /// The levels to notify of `incident` now: the first, the next, or all as a reminder.
@@ -65,7 +65,7 @@ package struct Policy: Sendable {
             guard needsFirstAlert(incident), !incident.mayBeRestart(at: now) else { return nil }
             due = 0..<1
         }
-        return matches(incident, at: now) && !isQuiet(at: now, offset) ? due : nil
+        return matches(incident, at: now) && !isQuiet(about: incident, at: now, offset) ? due : nil
     }
 
     /// The levels not yet notified of `incident`, and when they will be if nothing changes.
@@ -77,12 +77,15 @@ package struct Policy: Sendable {
         let progress = incident.progress[name]
         // A first alert that is due but was not generated is inhibited by another incident.
         guard incident.healthySince == nil, !incident.isPaused, alerts(of: incident, at: now),
-            progress != nil || isQuiet(at: now, offset)
+            progress != nil || isQuiet(about: incident, at: now, offset)
         else { return [] }
         var last = progress.flatMap { $0.isExpedited ? nil : $0.notifiedAt }
-        return levels.dropFirst(max(0, progress?.levels ?? 0)).map { level in
+        return levels.dropFirst(max(0, progress?.levels ?? 0)).compactMap { level in
             var due = max(now, last?.advanced(by: level.wait) ?? now)
-            while isQuiet(at: due, offset) {
+            // The job's quiet hours and the policy's may together fill the day.
+            let limit = due + .seconds(2 * 86_400)
+            while isQuiet(about: incident, at: due, offset) {
+                guard due < limit else { return nil }
                 due = Instant(unixSeconds: (due.unixSeconds / 60 + 1) * 60)
             }
             last = due
@@ -99,7 +102,8 @@ package struct Policy: Sendable {
     /// restart, and did not end before the policy was created.
     private func needsFirstAlert(_ incident: Incident) -> Bool {
         let kind = incident.topic.kind
-        if [.failed, .lost].contains(kind), incident.count < spec.failuresInARow { return false }
+        let failures = max(spec.failuresInARow, incident[.alertAfter].flatMap { Int($0) } ?? 1)
+        if [.failed, .lost].contains(kind), incident.count < failures { return false }
         if let recovery = incident.healthySince, incident.mayBeRestart(at: recovery) {
             return false
         }
@@ -108,10 +112,13 @@ package struct Policy: Sendable {
         return !isPast || incident.last >= created
     }
 
-    private func isQuiet(at now: Instant, _ offset: ZoneOffset) -> Bool {
-        guard let quiet = spec.quiet else { return false }
-        let seconds = Int(now.unixSeconds) + offset(spec.timeZone, now)
-        return quiet.contains(minute: seconds / 60 % 1_440)
+    /// Whether `now` is in the quiet hours of the policy, or of the incident's job.
+    private func isQuiet(about incident: Incident, at now: Instant, _ offset: ZoneOffset) -> Bool {
+        func holds(_ hours: QuietHours?, in zone: String) -> Bool {
+            hours?.contains(minute: (Int(now.unixSeconds) + offset(zone, now)) / 60 % 1_440) == true
+        }
+        return holds(spec.quiet, in: spec.timeZone)
+            || holds(incident[.quiet].flatMap(QuietHours.init), in: incident[.quietZone] ?? "UTC")
     }
 }
 

@@ -261,6 +261,21 @@ extension PolicySpec {
         return selector
     }
 
+    /// The edits of a job's `alerts` that would give it the calm which `other` takes from this
+    /// policy, by alerting the same people sooner; empty if it does not.
+    package func calmUndone(by other: Self) -> [String] {
+        let shared = Set(kinds).intersection(other.kinds)
+        guard channel == other.channel, recipients == other.recipients else { return [] }
+        var edits: [String] = []
+        if failuresInARow > other.failuresInARow, !shared.isDisjoint(with: [.failed, .lost]) {
+            edits.append("alerts.after=\(failuresInARow)")
+        }
+        if let quiet, other.quiet == nil, shared.contains(where: \.isOfJob) {
+            edits.append("alerts.quiet=\(quiet.text)")
+        }
+        return edits
+    }
+
     /// Whether the policy is for some jobs only.
     package var selectsJobs: Bool { jobs != nil || owner != nil || !labels.isEmpty }
 

@@ -1,6 +1,6 @@
 // The daily hours during which a policy sends no notifications.
 
-internal import Fields
+package import Fields
 internal import Vocabulary
 
 /// A range of minutes of the day, which may wrap past midnight.
@@ -37,5 +37,12 @@ extension Format<QuietHours> {
             parse: QuietHours.init,
             text: \.text
         )
+    }
+}
+
+extension Format<String> {
+    /// Quiet hours that are kept as they were written.
+    package static var quietHoursText: Self {
+        Format<QuietHours>.quietHours.raw.mapped({ $0.string ?? "" }, back: Value.string)
     }
 }

@@ -21,6 +21,7 @@ package struct CrontabRequest: PayloadStruct {
     package var timeZone: String?
     package var user: String?
     package var hasUserField = false
+    package var keepsOutput = false
     /// The node selector, left undecoded and validated with each job.
     private var selector: Value?
 
@@ -42,6 +43,11 @@ package struct CrontabRequest: PayloadStruct {
         .optional("user", \.user, "The user that the commands run as."),
         .defaulted("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
             .rejectingNull,
+        .defaulted(
+            "keep_output",
+            \.keepsOutput,
+            "Remove the final redirection of a line's output to a log file or /dev/null."
+        ),
         .optional(
             selectorField,
             \.selector,

@@ -5,7 +5,7 @@ package import Messages
 internal import Vocabulary
 
 extension Endpoints {
-    package static let audience = GetEndpoint<String, Nothing, AudienceView>(
+    package static let audience = GetEndpoint<String, AudienceQuery, AudienceView>(
         "/v1/jobs/{name}/audience",
         "Shows who is notified if a job fails"
     )
@@ -44,6 +44,23 @@ extension Audience: Payload {
             \.failuresInARow,
             "The number of consecutive failed runs that triggers the alert."
         ),
+    ])
+}
+
+/// The fields by which policies would select a job that is not saved yet.
+package struct AudienceQuery: PayloadStruct {
+    package var isDraft = false
+    package var owner = ""
+    package var labels: [String] = []
+
+    package static let table = FieldTable<Self>([
+        .defaulted(
+            "draft",
+            \.isDraft,
+            "Answer for a job with this name, `owner` and `labels`, instead of the stored one."
+        ),
+        .defaulted("owner", \.owner, "With `draft`: the job's owner.", as: "ada"),
+        .defaulted("labels", \.labels, "With `draft`: the job's labels.", as: ["nightly"]),
     ])
 }
 

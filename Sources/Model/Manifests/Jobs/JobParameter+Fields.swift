@@ -19,7 +19,10 @@ extension JobParameter: Document {
             "default",
             \.defaultValue,
             .anyScalar,
-            help: "The default value. Without one, the parameter is required.",
+            help: """
+                The default value. Without one, the parameter is required. A `date` may have \
+                `{{scheduled_day}}`.
+                """,
             example: "eu"
         ),
         Field(

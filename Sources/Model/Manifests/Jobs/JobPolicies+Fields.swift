@@ -1,6 +1,7 @@
-// The fields of a job's `retries`, `where` and `keep`.
+// The fields of a job's `retries`, `alerts`, `where` and `keep`.
 
 package import Fields
+internal import Messages
 package import Vocabulary
 
 extension RetryPolicy: Document {
@@ -14,7 +15,8 @@ extension RetryPolicy: Document {
             .duration(in: Limits.backoff),
             help: """
                 The delay before the first retry. It doubles with each attempt, and each wait is \
-                shortened at random by up to half.
+                shortened at random by up to half. If it equals `backoff_limit`, every wait is \
+                exactly this long.
                 """
         )
         .then { policy, _ in policy.backoffLimit = policy.defaultBackoffLimit },
@@ -45,6 +47,31 @@ extension RetryPolicy: Document {
 
     /// The default for the longest delay, raised if needed so that it never shortens the first.
     private var defaultBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }
+}
+
+extension JobAlerts: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "after",
+            \.failuresInARow,
+            .integer(in: 1...1_000),
+            help: "No policy alerts before this many runs in a row have failed or were lost.",
+            example: 3
+        ),
+        Field(
+            "quiet",
+            \.quiet,
+            .quietHoursText,
+            help: """
+                The hours, in the job's time zone, in which no policy alerts on it. Incidents \
+                still open afterwards are reported then.
+                """,
+            example: "22:00-07:00"
+        ),
+    ])
+    .redirecting("channel", "to", "when") { Reasons.warnings.alertsByPolicy($0) }
 }
 
 extension NodeSelector: Document {

@@ -23,9 +23,20 @@ extension JobSpec: Document {
             members.location.report(Problems.manifests.jobWithoutTask(others))
         }
         .redirecting("skip", "except", "holidays") { Reasons.jobs.daysNeedCalendar($0) }
-        .redirecting("notify", "notifications", "alert", "alerts", "channel", "policy", "slack") {
+        .redirecting("notify", "notifications", "alert", "channel", "policy", "slack") {
             Reasons.warnings.alertsByPolicy($0)
         }
+        .grouping(
+            common: [
+                "schedule", "time_zone", "shell", "http", "timeout", "retries", "alerts", "overlap",
+                "description", "labels",
+            ],
+            [
+                "tasks": taskFields, "times": timingFields + misfireFields,
+                "runs": runFields + placementFields + metadataFields,
+                "chains and timers": flowFields + timerFields,
+            ].mapValues { $0.map(\.field.name) }
+        )
         .then(ScheduleList.readParameters)
         .then(completeTimers)
         .checked(checkScopes)
@@ -163,6 +174,18 @@ extension JobSpec: Document {
         .known(as: "retry")
         .shortened(to: .field(RetryPolicy.name(of: \.limit)))
         .honored(by: .all, tasks: .allBut(.approval, .ping)),
+        Field(
+            "alerts",
+            \.alerts,
+            .document,
+            [.writableInApp],
+            help: "Makes the job's alerts calmer, whichever policies select it.",
+            example: ["after": 3]
+        )
+        .honored(by: .all, tasks: .all)
+        .adjusted("The failures of timers and webhooks are not counted for `after`.") {
+            if $0.alerts.failuresInARow > 1 { $1.starts = .allBut(.timer, .webhook) }
+        },
         Field(
             "overlap",
             \.overlap,

@@ -49,7 +49,8 @@ extension JobSpec {
     /// templates.
     private var plainTextWarnings: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
-        for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
+        for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key })
+        where !parameter.isScheduledDay(parameter.defaultValue) {
             let path = [
                 FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.defaultValue),
             ]

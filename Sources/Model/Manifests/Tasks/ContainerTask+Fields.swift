@@ -140,7 +140,7 @@ extension ContainerTask: Document {
             guard (task.registryUser == nil) != (task.registryPassword == nil) else { return }
             members.report(\.registryPassword, Reasons.tasks.registryLoginIncomplete())
         },
-        successField(\.successCodes),
+        successField(rule: \.success),
         skipField(\.skipCodes),
     ]
 }

@@ -1,7 +1,7 @@
 // The fields that commands, containers and Pods share.
 
-internal import Fields
-internal import Vocabulary
+package import Fields
+package import Vocabulary
 
 // Callers pass the key path, because one formed on the protocol would not equal the concrete
 // type's.
@@ -70,6 +70,18 @@ extension ProgramTask where Self: Document {
         .known(as: "exit_codes", "success_codes")
     }
 
+    static func successField(rule path: Field<Self>.Path<SuccessRule>) -> Field<Self> {
+        Field(
+            "success",
+            path,
+            .document,
+            help: "The exit codes that count as success. If not given: 0.",
+            example: [0, 2]
+        )
+        .known(as: "exit_codes", "success_codes")
+        .shortened(to: .field(SuccessRule.name(of: \.codes)))
+    }
+
     static func skipField(_ path: Field<Self>.Path<[Int]>) -> Field<Self> {
         Field(
             "skip",
@@ -78,6 +90,67 @@ extension ProgramTask where Self: Document {
             help: "The exit codes that mean there was nothing to do.",
             example: [3]
         )
+    }
+}
+
+/// When a command or a container has succeeded.
+package struct SuccessRule: Equatable, Sendable, Document {
+    package static let blank = Self()
+
+    var codes: [Int] = []
+    var failurePattern: String?
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "codes",
+            \.codes,
+            .successCodes,
+            help: "The exit codes that count as success. If not given: 0.",
+            example: [0, 2]
+        ),
+        Field(
+            "unless_output",
+            \.failurePattern,
+            .text(bytes: 1_024),
+            help: "A regular expression that fails the run if a line of its output matches.",
+            example: "^(ERROR|FATAL)"
+        )
+        .checked { rule, members in
+            guard let text = rule.failurePattern else { return }
+            do throws(ValidationError) { _ = try LineSearch(text) } catch {
+                members.report(\.failurePattern, .relaying("\(error)"))
+            }
+        },
+    ])
+
+    /// The mapping, or `codes` alone.
+    package static let format = table.format.or(.successCodes) {
+        $0.object == nil
+    } expand: {
+        Self(codes: $0)
+    } shorten: { rule in
+        rule.failurePattern == nil ? rule.codes : nil
+    }
+}
+
+extension ProcessTask {
+    fileprivate var successRule: SuccessRule {
+        get { SuccessRule(codes: successCodes, failurePattern: failurePattern) }
+        set { (successCodes, failurePattern) = (newValue.codes, newValue.failurePattern) }
+    }
+}
+
+extension ShellTask {
+    package var success: SuccessRule {
+        get { successRule }
+        set { successRule = newValue }
+    }
+}
+
+extension ContainerTask {
+    package var success: SuccessRule {
+        get { successRule }
+        set { successRule = newValue }
     }
 }
 

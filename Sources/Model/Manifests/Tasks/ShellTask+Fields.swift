@@ -84,9 +84,9 @@ extension ShellTask: Document {
             \.directory,
             .directory,
             help: """
-                The working directory: a path, or `~` for the user's home folder. If not given: \
-                `$ROTA_FILES` if the task has a script or a file, else `/`, or the node's data \
-                folder if neither job nor node names a user.
+                The working directory: a path, which may begin with `~` for the user's home \
+                folder. If not given: `$ROTA_FILES` if the task has a script or a file, else `/`, \
+                or the node's data folder if neither job nor node names a user.
                 """,
             example: "/srv/backup"
         )
@@ -113,7 +113,7 @@ extension ShellTask: Document {
     ]
 
     private static let exitFields: [Field<Self>] = [
-        successField(\.successCodes),
+        successField(rule: \.success),
         Field(
             "leftovers",
             \.leftovers,
@@ -201,7 +201,7 @@ extension Format<String> {
     fileprivate static var directory: Self {
         text(bytes: Limits.pathBytes)
             .only("a path that starts with /, or ~ for the home folder of its user") {
-                $0.hasPrefix("/") || $0 == ShellTask.home
+                $0.hasPrefix("/") || ($0 + "/").hasPrefix(ShellTask.home + "/")
             }
     }
 }

@@ -38,11 +38,19 @@ extension JobSpec {
 }
 
 extension ShellTask {
+    /// The first part of a variable's `value` that a shell would expand, such as `$HOME`.
+    package static func unexpandedText(in value: String) -> String? {
+        guard value.contains("$") || value.hasPrefix("~/") else { return nil }
+        // Lower-case names are left out, since hashes contain them by chance.
+        return value.firstMatch(of: /\$(?:\{\w+\}|\(|[A-Z_][A-Z0-9_]*(?![a-z]))|^~/).map {
+            String($0.0)
+        }
+    }
+
     /// A note if the `value` of a variable is written as if a shell were to read it.
-    package static func note(onVariable name: String, _ value: String) -> Reason? {
-        // Lower-case names are left out, since passwords and hashes contain them by chance.
-        if let found = value.firstMatch(of: /\$\{?[A-Z_][A-Z0-9_]+\b\}?|^~(?=\/)/) {
-            return Reasons.warnings.variableNotExpanded(name, String(found.0).forDisplay)
+    fileprivate static func note(onVariable name: String, _ value: String) -> Reason? {
+        if let text = unexpandedText(in: value) {
+            return Reasons.warnings.variableNotExpanded(name, text.forDisplay)
         }
         guard value.count > 1, let quote = value.first, "'\"".contains(quote), value.last == quote
         else { return nil }
@@ -98,6 +106,9 @@ extension ShellTask {
             warnings.append(Reasons.warnings.linesHideFailure())
         } else if !stopsAtErrors, lines.contains(where: { Self.isSequence(String($0)) }) {
             warnings.append(Reasons.warnings.semicolonHidesFailure())
+        }
+        if let space = code.unicodeScalars.first(where: \.isLookalikeSpace) {
+            warnings.append(Reasons.warnings.lookalikeSpace(String(space).escapingInvisibles))
         }
         if executable == Self(command: "").shell, code.contains("[[ ") {
             warnings.append(Reasons.warnings.bracketsNeedBash())

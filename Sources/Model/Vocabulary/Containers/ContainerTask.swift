@@ -47,6 +47,7 @@ package struct ContainerTask: Hashable, ProcessTask {
     package var limits = TaskLimits()
     package var successCodes: [Int] = []
     package var skipCodes: [Int] = []
+    package var failurePattern: String?
 
     package init(image: ImageName) {
         self.image = image

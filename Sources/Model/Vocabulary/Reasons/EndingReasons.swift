@@ -7,6 +7,10 @@ extension Reasons {
 /// The reasons for a run's end; ``LegacyEndings`` recognises old records by this exact wording.
 package final class EndingReasons: Catalogue {
     package let exited = Sentence<Int>("exited", "exit {status}")
+    package let outputMatched = Sentence<Int, String>(
+        "output-matched",
+        "line {line} of {stream} matches success.unless_output"
+    )
     package let noRows = PlainSentence("no-rows", "the task had nothing to do (no rows)")
     package let nothingToDo = Sentence<String>(
         "nothing-to-do",
