@@ -297,7 +297,7 @@ import Vocabulary
         #expect(
             try refused(worker) == [
                 "later", "shell", "http", "sql", "message", "approval", "executor", "ping",
-                "container", "pod", "secrets", "mailto", "hook",
+                "container", "pod", "secrets", "alerts", "mailto", "hook",
             ]
         )
     }

@@ -89,8 +89,8 @@ extension Workshop {
             try await shop.addWindow(["web"]) { $0.silencesAlerts = false }
         }
         let cases: [(String, (inout WindowRequest) -> Void)] = [
-            ("list 1 to 50 job names", { $0.jobs = [] }),
-            ("No job matches d*b", { $0.jobs.append("d*b") }),
+            ("list 1 to 50 names", { $0.jobs = [] }),
+            ("No job matches d*x", { $0.jobs.append("d*x") }),
             ("requires a later end time", { $0.until = Workshop.hour(1) }),
             ("at most 28 days", { $0.until = Workshop.hour(700) }),
             ("7200 starts", { $0.jobs.append("tick") }),

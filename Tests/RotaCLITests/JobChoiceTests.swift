@@ -19,7 +19,8 @@ import Testing
     }
 
     private func changed(_ fake: FakeWorld) -> [String] {
-        fake.calls.filter { $0.method != "GET" && !$0.url.contains("dry_run") }.map { call in
+        // This master is of a release that takes one edit at a time.
+        fake.calls.filter { $0.method != "GET" && !$0.url.contains(/dry_run|edits/) }.map { call in
             call.url.replacing("http://m1/v1/jobs/", with: "").replacing("%2F", with: "/")
         }
     }
@@ -49,6 +50,7 @@ import Testing
         let afters = ["c2": #""c1""#, "c3": #"["c1","c2"]"#, "c4": #"{"c3":"failed"}"#]
         let deletions = Mutex(0)
         let fake = FakeWorld(answer: { call throws(APITransportError) in
+            if call.url.hasSuffix("/edits") { return Canned.missing }
             if call.url.contains("dry_run") { return Canned.json("{}") }
             if call.method == "DELETE" {
                 deletions.withLock { $0 += 1 }

@@ -19,13 +19,19 @@ import Testing
     }
 
     @Test(arguments: [
-        "job add pay --shell date", "job set pay owner=li", "job rollback pay 1",
+        "job add pay --shell date", "job rollback pay 1",
         "job add pay --shell date -o json", "apply -f pay.yaml", "diff -f pay.yaml",
     ])
     func `is told once by each edit`(line: String) async {
         let fake = system()
         await fake.rota(line: line)
         #expect(fake.errors == "! job/pay: mind the quote\n")
+    }
+
+    @Test func `is not repeated by an edit of another field`() async {
+        let fake = system()
+        await fake.rota(line: "job set pay owner=li")
+        #expect(fake.errors == "")
     }
 
     @Test func `is not given for a master that has no history route`() async {

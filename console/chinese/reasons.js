@@ -171,7 +171,7 @@ export default {
   'at-field': '{field}：{fault}',
   'wrong-value': '当前为 {value}；请写 {advice}',
   'field-missing': '缺少此项[[；请写 {advice}]]',
-  'unknown-field': '没有字段 "{field}"：[[是否指 {near}？||常用字段有 {common}。其他字段：{others}||可用字段有 {known}||请删除它]]',
+  'unknown-field': '没有字段 "{field}"：[[是否指 {near}？||常用字段有 {known}。其他字段：{others}||可用字段有 {known}||请删除它]]',
 
   // What keeps a node from a job.
   'node-serves-others': '不服务租户 {tenant}',
@@ -441,7 +441,7 @@ export default {
   'seal-unopened':
     '其加密的 {fields} 在此无法解密，因此不会发送任何消息；请在清单中填写 {fields} 或 file:PATH，再重新应用',
   'selects-nothing': '[[没有任务匹配 {terms/ 或 }||没有任务同时满足所有条件]]；请用 rota job list 检查拼写',
-  'policy-undone': '所有策略同时生效，policy/{other} 会更早就 {job} 通知同样的人。要对所有策略生效：rota job set {words/ }',
+  'policy-undone': '所有策略同时生效，policy/{other} 会更早就 {job} 通知同样的人。要对所有策略生效（时段按各任务自己的时区）：rota job set {words/ }',
   'lookalike-space': '命令中含有 {code}，shell 不会把它当作空格',
   'output-matched': '{stream} 的第 {line} 行与 success.unless_output 匹配',
   'tenant-settings-kept': '其设置有差异但保持不变：只有其管理员可以修改',

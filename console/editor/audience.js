@@ -27,6 +27,8 @@ export function audienceOf(draft, change) {
   const label = t`Who is alerted`;
   const line = (/** @type {Child[]} */ ...content) => h('.field', h('span', label), h('div', content));
   const draw = () => {
+    const problem = audience.problem ?? channels.problem;
+    if (problem) return line(refusal(problem));
     if (!audience.value || !channels.value) return line('…');
     const after = Number(draft.spec.alerts?.after) || 1;
     const items = audience.value.items.map(item => ({ ...item, failures: Math.max(item.failures, after) }));

@@ -96,7 +96,7 @@ export function outcomeText(run) {
   if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;
   if (run.exit?.kind === 'http') return t`Failed with HTTP ${value} after ${length}`;
   if (run.exit?.kind === 'signal') return t`Terminated by signal ${value} after ${length}`;
-  return run.exit ? t`Failed with exit code ${value} after ${length}` : t`Failed after ${length}`;
+  return value ? t`Failed with exit code ${value} after ${length}` : t`Failed after ${length}`;
 }
 
 /**

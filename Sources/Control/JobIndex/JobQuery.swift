@@ -62,7 +62,10 @@ package struct JobQuery: Sendable {
     private mutating func term(_ word: Substring) throws(Problem) -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
             let text = String(word.filter { $0 != "\"" })
-            guard !JobSelector.isName(text) else { return [Self.mentions(text)] }
+            // A word in quotes, or one such as `!important`, is searched for as it is.
+            let isTerm =
+                !word.contains("\"") && !JobSelector.isName(String(text.trimmingPrefix("!")))
+            guard isTerm else { return [Self.mentions(text)] }
             let selector = JobSelector([text])
             return [Self.mentions(text), { selector.matches($0.job.candidate) }]
         }

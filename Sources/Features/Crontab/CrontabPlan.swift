@@ -244,7 +244,7 @@ private struct CrontabSpecWriter {
     /// The line's redirection, unless it is what keeps the output, but not the errors, from a mail.
     private func removableRedirection(of entry: CrontabEntry) -> OutputRedirection? {
         OutputRedirection(in: entry.command).flatMap {
-            $0.includesErrors || entry.settings.mailboxes.isEmpty ? $0 : nil
+            $0.isRemovable && ($0.includesErrors || entry.settings.mailboxes.isEmpty) ? $0 : nil
         }
     }
 

@@ -7,24 +7,29 @@ struct OutputRedirection {
     let target: String
     /// Whether standard error goes there too.
     let includesErrors: Bool
+    /// Whether the command does the same without it; `> app.log` may be there to empty that file.
+    let isRemovable: Bool
 
-    /// Returns `nil` if there is none, or the file may be the command's result, as in `> dump.sql`.
+    /// Returns `nil` if there is none, or the file is probably the result, as in `> dump.sql`.
     init?(in text: String) {
         let pattern =
             #/
-            (?: \s+ (&|1)? | \b ) >>? \s*
+            (?: \s+ (&|1)? | \b ) (>>?) \s*
             ( (?: \$\( [^()]* \) | `[^`]*` | [^\s|;&<>()`"'] )+ )
             ( \s+ 2> \s* (?: &1 | /dev/null ) )? \s* $
             /#
         guard let match = text.suffix(300).firstMatch(of: pattern.wordBoundaryKind(.simple)) else {
             return nil
         }
-        (command, target) = (String(text[..<match.range.lowerBound]), String(match.2))
-        includesErrors = match.1 == "&" || match.3 != nil
-        let isMerged = match.1 == "&" || match.3?.hasSuffix("&1") == true
+        (command, target) = (String(text[..<match.range.lowerBound]), String(match.3))
+        includesErrors = match.1 == "&" || match.4 != nil
+        isRemovable = target == "/dev/null" || match.2 == ">>"
+        let isMerged = match.1 == "&" || match.4?.hasSuffix("&1") == true
         // In `2>file` the digit is part of the redirection, and in a comment nothing is one.
-        guard !command.isEmpty, !command.hasSuffix(" 2"), !command.contains(" #"),
-            isMerged || target == "/dev/null" || target.hasSuffix(".log")
+        let lastWord = command.split(whereSeparator: \.isWhitespace).last ?? ""
+        let isOtherStream = lastWord.allSatisfy(\.isNumber) && text[match.range].first == ">"
+        guard let last = lastWord.last, !"&|;\\".contains(last), !isOtherStream,
+            !command.contains(/\s#/), isMerged || target == "/dev/null" || target.hasSuffix(".log")
         else { return nil }
     }
 }

@@ -57,7 +57,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
             case .kubernetes:
                 [
                     "":
-                        "labels overlap misfire start_deadline timeout kill_grace shards node_loss pod",
+                        "labels overlap misfire start_deadline timeout kill_grace shards "
+                        + "node_loss pod",
                     "retries": "limit", "where": "tags",
                     "shell": "directory environment limits",
                     "container": "image argv entrypoint directory environment limits pull network",

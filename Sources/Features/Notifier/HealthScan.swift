@@ -173,6 +173,7 @@ struct HealthScan {
         }
         alerts.recover(job.topic(.unreadable), at: now)
         if !spec.endsLeftoversByDefault { alerts.close(job.topic(.leftovers), as: .ended, at: now) }
+        alerts.recordSettings(of: job.key, spec)
         alerts.recordRecipients(of: job.key, spec, at: now)
         if let failure = job.timers {
             let incident = job.incident(.timers, failure.reason, since: failure.since, at: now)

@@ -50,9 +50,8 @@ package struct KnownNames: Sendable {
         return Reasons.validation.unknownField(
             unknownName.forDisplay,
             near,
-            near == nil ? groups?.common ?? [] : [],
-            near == nil ? groups?.others : nil,
-            near == nil ? ordered : []
+            near == nil ? groups?.common ?? ordered : [],
+            near == nil ? groups?.others : nil
         )
     }
 

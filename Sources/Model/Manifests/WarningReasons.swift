@@ -136,7 +136,7 @@ package final class WarningReasons: Catalogue {
         "policy-undone",
         """
         policy/{other} alerts the same people sooner about {job}, since all policies apply. To \
-        calm the jobs under every policy: rota job set {words/ }
+        calm the jobs under every policy, each in its own time zone: rota job set {words/ }
         """
     )
     package let lookalikeSpace = Sentence<String>(

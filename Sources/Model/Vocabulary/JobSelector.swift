@@ -67,7 +67,10 @@ package struct JobSelector: Equatable, Sendable {
 
     package init(_ words: [String]) {
         for word in words {
-            if word.hasPrefix("!") {
+            // As from an unset variable: it must select nothing, and not everything.
+            if ["!", "!label:", "!owner:", "owner:"].contains(word) {
+                included.append(.name(NamePattern(word)))
+            } else if word.hasPrefix("!") {
                 excluded.append(Term(String(word.dropFirst())))
             } else {
                 included.append(Term(word))
@@ -110,8 +113,11 @@ package struct JobSelector: Equatable, Sendable {
 
     package func excludes(_ job: Candidate) -> Bool { excluded.contains { $0.matches(job) } }
 
+    /// The exclusions that mean exactly one name.
+    package var excludedNames: [Term] { excluded.filter { $0.pattern?.hasWildcard == false } }
+
     /// The terms that match none of `jobs`, and so are probably mistyped.
     package func idleTerms(among jobs: [Candidate]) -> [Term] {
-        (included + required).filter { !jobs.contains(where: $0.matches) }
+        (included + required + excludedNames).filter { !jobs.contains(where: $0.matches) }
     }
 }

@@ -6,7 +6,7 @@
 ///
 /// - SeeAlso: Aho, Sethi and Ullman, Compilers, 3.6: the subset construction.
 package struct LineSearch: Equatable, Sendable {
-    /// The steps that wait for the next byte, and a byte like the last one; `nil` at a line's start.
+    /// The steps that wait for the next byte, and a byte like the last one of the line.
     private struct State: Hashable {
         var positions: [Int] = []
         var last: UInt8?

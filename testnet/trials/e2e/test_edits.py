@@ -152,6 +152,9 @@ def test_one_command_calms_one_job() -> None:
         assert not alerted("flaky") and not alerted("asleep")
         fail("flaky")
         eventually(lambda: alerted("flaky"))
+        # An edit also reaches the incident that is open.
+        cluster.rota("job", "set", "asleep", "alerts=")
+        eventually(lambda: alerted("asleep"))
 
 
 def test_the_small_options_of_a_job() -> None:

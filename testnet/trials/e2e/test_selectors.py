@@ -85,6 +85,16 @@ def test_a_kill_takes_several_runs(cluster: Cluster) -> None:
     assert running(cluster) == set(JOBS) - {"db-backup", "shop/orders"}
 
 
+@pytest.mark.xdist_group("selectors")
+@pytest.mark.parametrize("term", ["!", "!db-bakcup", "owner:", "!label:"])
+def test_a_mistake_selects_nothing(cluster: Cluster, term: str) -> None:
+    cluster.rota("job", "pause", term, codes=(1, 2, 3))
+    cluster.rota("window", "add", term, "--for", "1h", codes=(3,))
+    cluster.rota("silence", "add", term, codes=(3,))
+    cluster.rota("job", "pause", "--filter", term, codes=(2, 3))
+    assert not list(cluster.all("jobs", filter="state:paused"))
+
+
 def test_policies_and_silences_act_on_what_they_select() -> None:
     with Cluster() as cluster:
         providers = Providers()

@@ -78,6 +78,8 @@ struct CrontabRequests: CommandHandler {
         session.printNote(
             "  cron still runs these lines. Remove them from the crontab, or they run twice."
         )
+        // After an earlier import, that command would delete its jobs too.
+        guard all.count(of: .create) == all.results.count else { return }
         session.printNote("  To undo the import: \(plan.undoCommand)")
     }
 

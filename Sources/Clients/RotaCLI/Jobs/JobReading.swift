@@ -33,18 +33,18 @@ struct JobReading: CommandHandler {
             throw .usage("--sort cannot be used with more than one --match")
         }
         let labels = given.texts(Self.labelled).map { "label:" + $0 }
-        let selectors = [given.values(Self.selection), labels].filter { !$0.isEmpty }
-            .map { JobSelector($0) }
+        let terms = given.values(Self.selection) + labels
         let limit = given.number(RotaTable.limit) ?? .max
         var jobs = try await api.list(
             each: queries.map { Endpoints.jobs(query: $0) },
             by: \.head.name,
-            limit: selectors.isEmpty ? limit : .max
+            limit: terms.isEmpty ? limit : .max
         )
-        for selector in selectors { jobs.removeAll { !selector.matches($0.content.candidate) } }
+        let selector = JobSelector(terms)
+        if !terms.isEmpty { jobs.removeAll { !selector.matches($0.content.candidate) } }
         // A single response is already sorted; merged responses are not.
         if queries.count > 1 { jobs.sort { $0.head.name < $1.head.name } }
-        let isAll = queries == [JobsQuery()] && selectors.isEmpty
+        let isAll = queries == [JobsQuery()] && terms.isEmpty
         let first =
             "There are no jobs yet.\n  Try: rota job add hello --every 1m --shell 'echo hello'"
         let none = isAll ? first : "No job matches."

@@ -263,7 +263,6 @@ struct PauseCommands: CommandHandler {
             }
             jobs.append(job)
         }
-        // Only the response about a single job says what else its pause affects.
         var previews: [Encoded<JobView>] = []
         if names.count > 1 {
             try await batch.checkAll { name throws(Failure) in
@@ -274,10 +273,11 @@ struct PauseCommands: CommandHandler {
         }
         if let edit, let together = try await batch.commit(edit) {
             for preview in previews {
-                let now =
-                    format.isForPeople
-                    ? nil : await ifAvailable { try await session.job(preview.head.name) }
-                add(preview.content, Changed(response: now ?? preview, revision: together.revision))
+                let document = await batch.document(after: preview.value)
+                add(
+                    preview.content,
+                    Changed(response: Encoded(reading: document), revision: together.revision)
+                )
             }
             return jobs
         }

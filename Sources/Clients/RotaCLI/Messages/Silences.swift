@@ -44,17 +44,19 @@ struct Silences: CommandHandler {
         var idle: [String] = []
         for word in words where try await !matchesAnything(word) { idle.append(word) }
         // A pattern may be meant for jobs that do not exist yet.
-        if let name = idle.first(where: JobSelector.isName) {
+        if let name = idle.first(where: {
+            !NamePattern($0).hasWildcard && JobSelector([$0]).isByName
+        }) {
             throw Failure(.notFound, "There is no job or node \(name.quoted)")
         }
         let silence = try await api.change(Endpoints.addSilence(body: body)).response
         let end = times.inFull(silence.until)
         let start = silence.start.map { "from \(times.inFull($0)) " } ?? ""
-        session.report("\(silence.title) of \(body.subject) lasts \(start)until \(end)", silence)
+        let jobs = words.allSatisfy(JobSelector.isName) ? nil : silence.selection
+        let selected = jobs.flatMap { $0.count > 0 ? "; it selects \($0.text)" : nil } ?? ""
+        let done = "\(silence.title) of \(body.subject) lasts \(start)until \(end)\(selected)"
+        session.report(done, silence)
         for word in idle { session.warn("No job or node currently matches \(word.quoted).") }
-        if let jobs = silence.selection, jobs.count > 0, !words.allSatisfy(JobSelector.isName) {
-            session.printNote("  It selects \(jobs.text)")
-        }
     }
 
     func remove() async throws(Failure) {
@@ -76,7 +78,8 @@ struct Silences: CommandHandler {
 
     /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
     private func matchesAnything(_ subject: String) async throws(Failure) -> Bool {
-        let term = JobSelector.Term(String(subject.trimmingPrefix("!")))
+        let selector = JobSelector([subject])
+        let term = (selector.excluded + selector.included)[0]
         if term.matches(.init(Incident.storeSubject)) { return true }
         let query = JobsQuery(containing: term.pattern?.literal)
         let matches = { (job: JobView) in term.matches(job.candidate) }

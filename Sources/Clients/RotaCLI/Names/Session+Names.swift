@@ -29,6 +29,9 @@ extension Session {
     ///
     /// - Throws: If the lookup of such an object fails.
     func bareName(_ word: String, of noun: Noun) async throws(Failure) -> String {
+        if word.hasPrefix("!"), !word.hasPrefix("!!") {
+            return "!" + (try await bareName(String(word.dropFirst()), of: noun))
+        }
         guard let name = Self.withoutPrefix(word, of: noun) else { return word }
         guard noun.hasChosenNames else { return name }
         // Keep the prefix of a pattern: `pool/db*` stripped to `db*` could select other pools. Only

@@ -1,6 +1,7 @@
 // Changes several objects of one kind: all of them, or none.
 
 internal import API
+internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -12,8 +13,8 @@ struct ObjectBatch {
 
     /// Commits the change that `describe` fills in for each name, in one commit.
     ///
-    /// - Returns: `nil` if nothing was changed and ``oneByOne(checking:changing:)`` is needed. That
-    ///   is so for one object, a commit that is too large, an app's token, and a master before 0.5.0.
+    /// - Returns: `nil` if nothing was changed and ``oneByOne(checking:changing:)`` is needed: for
+    ///   one object, a commit that is too large, an app's token, and a master before 0.5.0.
     func commit(
         _ describe: (inout EditsRequest.Item) -> Void
     ) async throws(Failure) -> Changed<AppliedView>? {
@@ -30,7 +31,8 @@ struct ObjectBatch {
             )
         } catch {
             let status = error.response?.count("status")
-            if status == 413 || error.errors.isEmpty && [403, 404, 405].contains(status) {
+            let isUnsupported = status == 405 || [.notFound, .notAllowed].contains(error.code)
+            if status == 413 || error.errors.isEmpty && isUnsupported {
                 return nil
             }
             throw error.naming(names.map { ["kind": .string(noun.word), "name": .string($0)] })
@@ -52,6 +54,17 @@ struct ObjectBatch {
         for (index, name) in names.enumerated() {
             do { try await change(name) } catch { throw located(error, at: index, changed: index) }
         }
+    }
+
+    /// For programs: each object as it now is, with the `status` that its dry run has shown.
+    ///
+    /// Only the response to a change of one job says what else that change affects.
+    func document(after preview: Value) async -> Value {
+        guard !session.settings.format.isForPeople else { return preview }
+        let now = await ifAvailable { try await session.object(noun.kind, preview.text("name")) }
+        let status = JobView.name(of: \.status)
+        let object = now?.value ?? preview.patched(by: .object([DryRunQuery.name: .null]))
+        return preview[status].map { object.with([status: $0]) } ?? object
     }
 
     /// Calls `check` for every object, and names the first that it refuses.

@@ -61,16 +61,14 @@ extension ObjectNoun {
 
     /// Returns the names that the terms of a selector mean; a plain name is not looked up.
     func expanding(_ words: [String], _ session: Session) async throws(Failure) -> [String] {
-        // An unset variable in a script must not select every job.
-        if let word = words.first(where: ["!", "owner:", "!owner:", "!label:"].contains) {
-            throw .usage("\(word.quoted) lacks its value. To select all, use '*'")
-        }
         guard !words.allSatisfy(JobSelector.isName) else { return words.withoutDuplicates }
         let (selector, noun) = (JobSelector(words), Noun.object(kind))
         var all: [JobSelector.Candidate]?
         if kind == .job, !selector.isByName {
             all = try await session.api.list(Endpoints.jobs()).map(\.content.candidate)
         }
+        // A mistyped exclusion would hit the very object that it was meant to spare.
+        for term in selector.excludedNames { _ = try await session.object(kind, "\(term)") }
         var chosen: [JobSelector.Candidate] = []
         for term in selector.included {
             if let name = term.pattern?.text, JobSelector.isName(name) {

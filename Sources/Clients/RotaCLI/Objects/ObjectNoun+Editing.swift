@@ -125,28 +125,47 @@ extension ObjectNoun {
         }
         try await self.patch(
             ObjectBatch(noun: self, names: objects.map(\.name), session: session),
-            seen
+            seen,
+            typed: patch
         )
         for (name, object) in objects where kind == .job {
             session.warnOfDisplayZone(in: seen[name]?.patch ?? patch, of: object.spec, named: name)
         }
     }
 
+    /// Applies each object's patch; one that differs from `typed` depends on the object's spec.
     private func patch(
         _ batch: ObjectBatch,
-        _ seen: [String: (object: Object, patch: Value)]
+        _ seen: [String: (object: Object, patch: Value)],
+        typed: Value
     ) async throws(Failure) {
         let session = batch.session
-        let together = try await batch.commit {
-            ($0.version, $0.patch) = (seen[$0.name]?.object.head.version, seen[$0.name]?.patch)
+        var previews: [Value] = []
+        func check(_ name: String) async throws(Failure) {
+            guard let (object, patch) = seen[name] else { return }
+            previews.append(try await session.writer(kind, name).check(object, with: patch))
         }
-        if let together { return try await report(together, of: batch, seen.mapValues(\.object)) }
+        if batch.names.count > 1, !session.settings.format.isForPeople {
+            try await batch.checkAll(by: check)
+        }
+        let together = try await batch.commit { item in
+            item.patch = seen[item.name]?.patch
+            // Otherwise the master applies the patch on top of any concurrent edit.
+            if item.patch != typed { item.version = seen[item.name]?.object.head.version }
+        }
         var report = ChangeReport(of: batch.names.count, session)
         defer { report.finish() }
-        try await batch.oneByOne { name throws(Failure) in
-            guard let (object, patch) = seen[name] else { return }
-            try await session.writer(kind, name).check(object, with: patch)
-        } changing: { name throws(Failure) in
+        if let together {
+            for preview in previews {
+                report.add(
+                    "",
+                    object: await batch.document(after: preview),
+                    as: title(preview.text("name"))
+                )
+            }
+            return printDifference(together, seen.mapValues(\.object), session)
+        }
+        try await batch.oneByOne(checking: check) { name throws(Failure) in
             guard let (former, patch) = seen[name] else { return }
             let object = name == batch.names.first ? former : try await refreshed(former, session)
             let change = try await session.writer(kind, name).patch(object, with: patch)
@@ -159,26 +178,15 @@ extension ObjectNoun {
         }
     }
 
-    /// Prints the difference that one commit has made; programs get the objects as they now are.
-    private func report(
+    private func printDifference(
         _ change: Changed<AppliedView>,
-        of batch: ObjectBatch,
-        _ seen: [String: Object]
-    ) async throws(Failure) {
-        let session = batch.session
+        _ seen: [String: Object],
+        _ session: Session
+    ) {
         var applied = change.response.content
-        if session.settings.format.isForPeople {
-            if session.settings.verbosity != .quiet {
-                session.printWrapped(applied.text(session.settings.styler), indent: 6)
-            }
-            session.report("\(applied.changed.count.counted(word)) changed", change, as: [])
-        } else {
-            var report = ChangeReport(of: batch.names.count, session)
-            for name in batch.names {
-                let now = await ifAvailable { try await session.object(kind, name) }
-                report.add("", object: now?.value ?? .null, as: title(name))
-            }
-            report.finish()
+        if session.settings.format.isForPeople, session.settings.verbosity != .quiet {
+            session.printWrapped(applied.text(session.settings.styler), indent: 6)
+            session.report("\(applied.changed.count) changed", change, as: [])
         }
         for (index, result) in applied.results.enumerated() where kind == .job {
             guard let set = seen[result.name]?.head.applySet else { continue }
@@ -187,7 +195,7 @@ extension ObjectNoun {
         applied.printWarnings(session)
     }
 
-    /// Returns `seen` with its present version, if only an edit of a related object has raised that.
+    /// Returns `seen` at its present version, if only an edit of a related object has raised that.
     private func refreshed(_ seen: Object, _ session: Session) async throws(Failure) -> Object {
         let now = try await session.object(kind, seen.head.name)
         return now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen

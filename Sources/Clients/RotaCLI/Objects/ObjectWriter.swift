@@ -30,8 +30,8 @@ struct ObjectWriter {
         return try await send(request, over: seen)
     }
 
-    /// Throws if ``patch(_:with:)`` would fail, and changes nothing.
-    func check(_ seen: Object, with patch: Value) async throws(Failure) {
+    /// Does a dry run of ``patch(_:with:)``, and returns the job as it would be, or else `seen`.
+    func check(_ seen: Object, with patch: Value) async throws(Failure) -> Value {
         let dryRun = DryRunQuery(isDryRun: true)
         guard kind == .job else {
             let manifest = Manifest(.object(kind), name: name, spec: seen.spec.patched(by: patch))
@@ -39,10 +39,10 @@ struct ObjectWriter {
                 [manifest.encoded],
                 query: ApplyQuery { $0.dryRun = dryRun }
             )
-            return
+            return seen.value.patched(by: ["status": .null])
         }
         let request = Endpoints.patchJob(name, query: dryRun, body: SpecRequest(SpecTree(patch)))
-        _ = try await session.api.change(request, ifVersion: seen.head.version)
+        return try await session.api.change(request, ifVersion: seen.head.version).response.value
     }
 
     /// Creates the object, failing if another client has just created it.

@@ -198,7 +198,8 @@ extension Shape {
         }
         // Leave text that starts with `[` unwrapped: it is a malformed list for the master to
         // reject.
-        if case .list(let entry, count: _) = self, !text.hasPrefix("[") {
+        let simple = choices.filter { if case .mapping = $0 { false } else { true } }
+        if simple.count == 1, case .list(let entry, count: _) = simple[0], !text.hasPrefix("[") {
             return [entry.value(typedAs: text)]
         }
         let takesNumbers = choices.contains { $0.typing == .literal }

@@ -29,7 +29,13 @@ struct RunReading: CommandHandler {
 
     /// The jobs that `--job` selects; empty without that option.
     static func selectedJobs(_ session: Session) async throws(Failure) -> [String] {
-        try await ObjectNoun(.job).expanding(session.invocation.texts(jobs), session)
+        let words = session.invocation.texts(jobs)
+        let names = try await ObjectNoun(.job).expanding(words, session)
+        // Each job takes a request of its own.
+        guard names.count <= max(200, words.count) else {
+            throw .usage("--job selects \(names.count) jobs. Select at most 200, or leave it out")
+        }
+        return names
     }
 
     func list() async throws(Failure) {

@@ -331,11 +331,11 @@ extension RotaTable {
             details:
                 "If the node is unreachable, the cluster stores the request and applies it later. "
                 + "If you name a waiting start, the command cancels it. With a pattern such as "
-                + "'*-backup', label:LABEL, owner:OWNER or '!TERM', it kills all active runs of the "
-                + "selected jobs.",
+                + "'*-backup', label:LABEL, owner:OWNER or '!TERM', it kills all active runs of "
+                + "the selected jobs.",
             arguments: [
                 Noun.runOrJob(.running).argument(
-                    "The ids of runs or pending starts, or jobs' names for their newest active runs",
+                    "The ids of runs or pending starts, or jobs for their newest active runs",
                     count: .any
                 )
             ],

@@ -30,8 +30,8 @@ extension AlertMachine {
         guard let known = self[topic], known.healthySince == nil else { return }
         var incident = known
         incident.failures = known.failures.filter { spec.mailTo.contains($0.key) }
-        // A mail does not carry these, by which policies select their jobs.
-        (incident.labels, incident[.owner]) = (spec.labels, spec.owner)
+        // A mail does not carry the fields by which policies select their jobs.
+        incident.record(spec)
         if incident != known { change(topic) { $0 = incident } }
         if incident.failures.isEmpty { close(topic, as: .ended, at: now) }
     }

@@ -272,6 +272,15 @@ extension AlertMachine {
         if !isSameTime { queueNotice(topic.kind, end) }
     }
 
+    /// Brings the incidents that runs of `job` have opened up to date with an edit of its `spec`.
+    package mutating func recordSettings(of job: ObjectKey, _ spec: JobSpec) {
+        for kind in [Incident.Kind.failed, .lost, .notStarted] {
+            guard let known = self[.init(kind, of: job)] else { continue }
+            let updated = modified(known) { $0.record(spec) }
+            if updated != known { change(known.topic) { $0 = updated } }
+        }
+    }
+
     /// Records another occurrence of an open incident.
     private mutating func addOccurrence(_ again: Incident, counting counts: Bool = true) {
         let again = attributed(again, at: again.since)

@@ -128,18 +128,22 @@ package struct Incident: Equatable, Sendable {
         self.since = since
         last = seen ?? since
         self.job = run?.key.job
-        labels = job?.labels ?? []
         facts = [Self.reasonFact: reason.truncated(to: 300)]
-        self[.owner] = job?.owner
-        if let job, job.alerts != JobAlerts() {
-            self[.alertAfter] = "\(job.alerts.failuresInARow)"
-            (self[.quiet], self[.quietZone]) = (job.alerts.quiet, job.timeZone)
-        }
+        if let job { record(job) }
         self[.run] = run?.id.text
         self[.node] = run?.node.text
         self[.instant] = run?.key.scheduledTime.description
         self[.attempt] = run.map { "\($0.key.attempt)" }
         self[.shard] = run?.key.shard.description
+    }
+
+    /// Copies the fields of its job by which policies and silences decide.
+    mutating func record(_ job: JobSpec) {
+        (labels, self[.owner]) = (job.labels, job.owner)
+        self[.alertAfter] = job.alerts.failuresInARow > 1 ? "\(job.alerts.failuresInARow)" : nil
+        (self[.quiet], self[.quietZone]) = (
+            job.alerts.quiet, job.alerts.quiet == nil ? nil : job.timeZone
+        )
     }
 
     /// Creates an unstored incident detected by a master; `detail` identifies it within `topic`.

@@ -241,7 +241,12 @@ package struct SilenceView: PayloadStruct {
         .always("by", \.record.author, "The user who created the silence.", as: "ada"),
         .always("reason", \.record.reason, "The reason for the silence.", as: "moving the disk"),
         .optional("jobs", \.selection, "For a new silence: the jobs that it selects."),
-        .defaulted("warnings", \.warnings, "For a new silence: its terms that match nothing."),
+        .defaulted(
+            "warnings",
+            \.warnings,
+            "For a new silence: its terms that match nothing.",
+            as: ["no job matches etl/*"]
+        ),
     ])
 }
 

@@ -57,7 +57,8 @@ extension JobAlerts: Document {
             "after",
             \.failuresInARow,
             .integer(in: 1...1_000),
-            help: "No policy alerts before this many runs in a row have failed or were lost.",
+            help:
+                "No policy alerts before this many runs in a row have failed, or as many were lost.",
             example: 3
         ),
         Field(
@@ -72,6 +73,13 @@ extension JobAlerts: Document {
         ),
     ])
     .redirecting("channel", "to", "when") { Reasons.warnings.alertsByPolicy($0) }
+
+    package static let format = table.format.reading { value, location in
+        guard value.object == nil else { return table.format.read(value, location) }
+        let advice = "a mapping such as {after: 3}; to choose a channel, use rota policy add"
+        location.reportInvalid(value, write: advice)
+        return nil
+    }
 }
 
 extension NodeSelector: Document {

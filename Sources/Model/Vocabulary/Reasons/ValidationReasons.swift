@@ -21,10 +21,10 @@ package final class ValidationReasons: Catalogue {
         "field-missing",
         "this is missing[[; write {advice}]]"
     )
-    package let unknownField = Sentence<String, String?, [String], String?, [String]>(
+    package let unknownField = Sentence<String, String?, [String], String?>(
         "unknown-field",
         """
-        there is no field "{field}": [[did you mean {near}?||the common fields are {common}. The \
+        there is no field "{field}": [[did you mean {near}?||the common fields are {known}. The \
         others are for {others}||valid fields are {known}||remove it]]
         """
     )

@@ -52,6 +52,9 @@ static const struct {
     {"core/time.js", (text){
 #embed "../../../../console/core/time.js" suffix(, 0)
     }},
+    {"editor/audience.js", (text){
+#embed "../../../../console/editor/audience.js" suffix(, 0)
+    }},
     {"editor/described-objects.js", (text){
 #embed "../../../../console/editor/described-objects.js" suffix(, 0)
     }},
@@ -117,6 +120,9 @@ static const struct {
     }},
     {"parts/actions.js", (text){
 #embed "../../../../console/parts/actions.js" suffix(, 0)
+    }},
+    {"parts/audience.js", (text){
+#embed "../../../../console/parts/audience.js" suffix(, 0)
     }},
     {"parts/backfills.js", (text){
 #embed "../../../../console/parts/backfills.js" suffix(, 0)
