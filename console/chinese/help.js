@@ -282,7 +282,7 @@ export default {
   "The Pod's labels.": 'Pod 的标签。',
   "The Pod's annotations.": 'Pod 的注解。',
   'A regular expression that fails the run if a line of its output matches.': '正则表达式；只要有一行输出与之匹配，运行即算失败。',
-  'No policy alerts before this many runs in a row have failed, or as many were lost.': '连续失败（或连续丢失）达到这么多次之前，任何策略都不告警。',
+  'No policy alerts until this many runs in a row have failed, or as many were lost.': '连续失败（或连续丢失）达到这么多次之前，任何策略都不告警。',
   "The hours, in the job's time zone, in which no policy alerts on it. Incidents still open afterwards are reported then.":
     '按任务时区计算的时段，其间任何策略都不就该任务告警。之后仍未关闭的事件届时再通知。',
 };

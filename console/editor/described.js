@@ -174,7 +174,7 @@ export default {
   'retries.backoff': { form: "text", standard: "1s", help: "The delay before the first retry. It doubles with each attempt, and each wait is shortened at random by up to half. If it equals `backoff_limit`, every wait is exactly this long." },
   'retries.backoff_limit': { form: "text", standard: "5m", help: "The longest delay. If not given, it is at least `backoff`." },
   'alerts': { form: "group", example: {"after":3}, help: "Makes the job's alerts calmer, whichever policies select it." },
-  'alerts.after': { form: "number", standard: 1, example: 3, help: "No policy alerts before this many runs in a row have failed, or as many were lost." },
+  'alerts.after': { form: "number", standard: 1, example: 3, help: "No policy alerts until this many runs in a row have failed, or as many were lost." },
   'alerts.quiet': { form: "text", example: "22:00-07:00", help: "The hours, in the job's time zone, in which no policy alerts on it. Incidents still open afterwards are reported then." },
   'overlap': { form: "text", isTenantDefault: true, words: ["forbid","queue","allow","replace","allow(3)"], standard: "forbid", example: "allow(3)", help: "What happens to a run that is due while another is running. It is skipped (`forbid`), waits (`queue`), runs too (`allow`), or kills the other (`replace`). `allow(N)` lets up to N run at once, 1000 at most." },
   'misfire': { form: "text", isTenantDefault: true, words: ["latest","skip","all(100)"], standard: "latest", example: "all(100)", help: "Which missed scheduled times are run: the newest (`latest`), none (`skip`), or up to N, oldest first (`all(N)`). N is at most 10000. With `overlap: queue`, `all(N)` also lets N times wait instead of one." },

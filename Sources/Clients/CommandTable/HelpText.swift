@@ -68,14 +68,13 @@ extension CommandTable {
             ($0, summary(of: $0.split(separator: " ").map(String.init)))
         }
         if path.isEmpty { sections += Self.section("Common commands:", common) }
-        for group in groups {
-            sections += Self.section(
-                "\(group.heading):",
-                rows.filter { group.words.contains($0.left) }
-            )
+        // The groups stay in one section, in which scripts look for the commands.
+        var grouped = groups.flatMap { group in
+            [(group.heading.uppercased(), "")] + rows.filter { group.words.contains($0.left) }
         }
         let others = rows.filter { row in !groups.contains { $0.words.contains(row.left) } }
-        sections += Self.section(groups.isEmpty ? "Commands:" : "Other commands:", others)
+        if !groups.isEmpty, !others.isEmpty { grouped.append(("OTHER", "")) }
+        sections += Self.section("Commands:", grouped + others)
         if path.isEmpty { sections += Self.section("Global options:", globalRows) }
         sections.append("More help: \(name(of: path)) COMMAND --help")
         return sections.joined(separator: "\n\n") + "\n"
@@ -115,7 +114,7 @@ extension CommandTable {
         _ rows: [(left: String, right: String)]
     ) -> [String] {
         guard !rows.isEmpty else { return [] }
-        let column = min(rows.map { $0.left.count }.max() ?? 0, 28) + 4
+        let column = min(rows.map { $0.right.isEmpty ? 0 : $0.left.count }.max() ?? 0, 28) + 4
         var lines = [heading]
         for row in rows {
             var texts = wrapped(row.right, width: width - column)

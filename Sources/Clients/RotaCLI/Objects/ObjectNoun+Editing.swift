@@ -167,7 +167,8 @@ extension ObjectNoun {
         }
         try await batch.oneByOne(checking: check) { name throws(Failure) in
             guard let (former, patch) = seen[name] else { return }
-            let object = name == batch.names.first ? former : try await refreshed(former, session)
+            let object =
+                name == batch.names.first ? former : try await refreshed(name, former, session)
             let change = try await session.writer(kind, name).patch(object, with: patch)
             report.add(title(name), "changed", change)
             session.printWarnings(
@@ -196,8 +197,12 @@ extension ObjectNoun {
     }
 
     /// Returns `seen` at its present version, if only an edit of a related object has raised that.
-    private func refreshed(_ seen: Object, _ session: Session) async throws(Failure) -> Object {
-        let now = try await session.object(kind, seen.head.name)
+    private func refreshed(
+        _ name: String,
+        _ seen: Object,
+        _ session: Session
+    ) async throws(Failure) -> Object {
+        let now = try await session.object(kind, name)
         return now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen
     }
 
@@ -240,7 +245,7 @@ extension ObjectNoun {
             try await dryRunDelete(name, version: object.head.version, session)
         } changing: { name throws(Failure) in
             guard let former = seen[name] else { return }
-            let object = used.contains(name) ? try await refreshed(former, session) : former
+            let object = used.contains(name) ? try await refreshed(name, former, session) : former
             let deletion = Endpoints.objects(of: kind).delete(name)
             let change = try await session.api.change(deletion, ifVersion: object.head.version)
             report.add(title(name), "deleted", change)

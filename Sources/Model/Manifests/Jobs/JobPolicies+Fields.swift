@@ -58,7 +58,7 @@ extension JobAlerts: Document {
             \.failuresInARow,
             .integer(in: 1...1_000),
             help:
-                "No policy alerts before this many runs in a row have failed, or as many were lost.",
+                "No policy alerts until this many runs in a row have failed, or as many were lost.",
             example: 3
         ),
         Field(
