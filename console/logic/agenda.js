@@ -1,6 +1,7 @@
 // Upcoming time ranges and the runs scheduled in them; pure, in the chosen zone.
 
 import { DAY, HOUR, fromWall, iso, offset, wall } from '../core/time.js';
+import { commonPrefix } from './graph.js';
 
 /** @typedef {{ from: number, to: number }} Stretch */
 
@@ -49,11 +50,10 @@ export function byHour(jobs, { from, to }) {
 }
 
 /**
- * A filter of jobs that finds at least those that `patterns` name.
- * @param {string[]} patterns
+ * A filter, within the master's limit on its length, that finds at least the jobs called `names`.
+ * @param {string[]} names
  */
-export const filterOfPatterns = patterns =>
-  patterns.includes('*') ? '' : `name:${patterns.map(pattern => pattern.replace(/\*$/, '')).join()}`;
+export const filterOfNames = names => `name:${names.join().length <= 400 ? names.join() : commonPrefix(names)}`;
 
 /**
  * Whether the job is paused at the scheduled time `instant`.

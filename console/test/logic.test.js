@@ -7,7 +7,7 @@ import { DAY, clock, iso, wall } from '../core/time.js';
 import objects from '../editor/described-objects.js';
 import { copyOf, inexactNumber } from '../editor/spec.js';
 import { completions, factText } from '../editor/typing.js';
-import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch, pauseReasons } from '../logic/agenda.js';
+import { byHour, filterOfNames, floorTime, isPausedAt, namedStretch, pauseReasons } from '../logic/agenda.js';
 import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
 import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
@@ -134,8 +134,8 @@ test('the agenda lists every start of a job, or folds the job', () => {
 });
 
 test('the names of a window make a filter that finds its jobs', () => {
-  equal(filterOfPatterns(['web', 'db/*']), 'name:web,db/');
-  equal(filterOfPatterns(['web', '*']), '');
+  equal(filterOfNames(['web', 'db/a']), 'name:web,db/a');
+  equal(filterOfNames(Array.from({ length: 200 }, (_, number) => `db/${number}`)), 'name:db/');
 });
 
 test('a policy reads as a sentence', () => {

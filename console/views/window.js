@@ -8,7 +8,7 @@ import { said } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { HOUR, iso, now, timeText } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
-import { filterOfPatterns, floorTime } from '../logic/agenda.js';
+import { filterOfNames, floorTime } from '../logic/agenda.js';
 import {
   TYPING_MS,
   button,
@@ -49,7 +49,7 @@ async function loadPlan() {
     warnings = [],
   } = await send('POST', 'windows', asked, { query: { dry_run: true } });
   /** @type {API.Agenda} */
-  const agenda = await get('agenda', { from, to, filter: filterOfPatterns(asked.jobs) });
+  const agenda = await get('agenda', { from, to, filter: filterOfNames(jobs) });
   const own = new Set(jobs);
   const items = agenda.items.filter(item => item.starts && own.has(item.job));
   return { asked, starts, jobs, items, warnings, complete: agenda.complete };

@@ -55,6 +55,8 @@ def does_its_task(job: Job) -> None:
 
 NOTES = {"description": "Sends the bills.", "owner": "ada", "labels": ["billing"]}
 PROBES |= {field: Probe(is_shown, value, "manual", {}) for field, value in NOTES.items()}
+# Its effect belongs to incidents, and not to a kind of start or task; test_edits.py watches it.
+PROBES["alerts"] = Probe(is_shown, {"quiet": "22:00-07:00"}, "manual", {})
 PROBES |= {task: Probe(does_its_task, None, "manual", {}) for task in TASKS}
 
 

@@ -198,7 +198,8 @@ def runs(api: API) -> None:
 
 
 def chains(api: API) -> None:
-    api("POST /v1/apply", {"items": [{"kind": "pool", "name": "db", "spec": {"limit": 2}}]})
+    api("POST /v1/apply", {"items": [{"kind": "pool", "name": "db", "spec": {"limit": 1}}]})
+    api("POST /v1/edits", {"items": [{"kind": "pool", "name": "db", "spec": {"limit": 2}}]})
     api.cluster.add({
         "build": {"shell": "true"},
         "sign-off": {"after": "build", "approval": {}},

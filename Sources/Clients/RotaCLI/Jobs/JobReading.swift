@@ -32,6 +32,11 @@ struct JobReading: CommandHandler {
         guard queries.count == 1 || !given.has(Self.order) else {
             throw .usage("--sort cannot be used with more than one --match")
         }
+        for name in given.values(Self.selection) where JobSelector.isName(name) {
+            guard try await session.objectIfAny(.job, name) == nil else { continue }
+            let next = "rota job list --match \(name.shellQuoted.sanitized)"
+            throw .usage("there is no job \(name.quoted). Give a pattern, or search", next: next)
+        }
         let labels = given.texts(Self.labelled).map { "label:" + $0 }
         let terms = given.values(Self.selection) + labels
         let limit = given.number(RotaTable.limit) ?? .max
