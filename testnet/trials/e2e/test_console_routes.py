@@ -14,6 +14,7 @@ WITHOUT_A_VIEW = {
     "cluster/join-tokens": "they go into launch templates and playbooks; the console invites single hosts",
     "cluster/keys": "a change of keys is a procedure that the command line carries through",
     "cluster/restores": "a restore is made into an empty cluster, from a file",
+    "edits": "the console changes jobs one by one, with a result and an undo for each",
     "member": "only members call it",
     "openapi.json": "it is for programs",
     "stats": "a job's page has the same sums, by jobs/stats",

@@ -101,6 +101,9 @@ def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]
 
 def compare(path: str, old: Any, new: Any, also_free: set[str] | None = None) -> None:
     free = set().union(also_free or (), *(names for start, names in FREE_FIELDS.items() if path.startswith(start)))
+    if path == "calendars":
+        # Each start of a member adds a revision to the list, and leaves those of its items alone.
+        old = {name: value for name, value in old.items() if name != "rev"}
     if path == "incidents":
         # After the crash more is wrong, but nothing that a policy has told of.
         known = {item["id"] for item in old["items"]}

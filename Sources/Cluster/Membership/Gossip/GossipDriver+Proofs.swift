@@ -98,6 +98,8 @@ extension GossipDriver {
             guard verdict == .sameStore else { continue }
             let epoch = max(position.revision.epoch, proof.registeredAt?.epoch ?? 0)
             provenPeers.record(.address(address), provenIn: epoch)
+            // The peer accepts this member in turn only once it has read the peer's registration.
+            if position.revision > machine.position.revision { backgroundQueue.post(.catchUp) }
             return epoch
         }
         provenPeers.record(.address(address), provenIn: nil)
