@@ -19,7 +19,7 @@ package struct LineSearch: Equatable, Sendable {
 
     /// For each byte, the column of those bytes that the pattern cannot tell from it.
     private var columns: [Int] = []
-    /// A row for each state. An entry is the offset of the next row, or ``matched``.
+    /// A row for each state, in which an entry is the offset of the next row, or ``matched``.
     private var table: [Int32] = []
     private var row = Int32(0)
     private var line = 1

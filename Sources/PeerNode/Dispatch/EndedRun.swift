@@ -60,8 +60,9 @@ package struct EndedRun: Sendable {
 
 extension RetryPolicy {
     /// Returns the delay before `attempt`: ``backoff``, doubled for each earlier retry up to a
-    /// limit, and then randomly shortened by up to half. One that cannot double is fixed.
+    /// limit, and then randomly shortened by up to half.
     ///
+    /// A delay that cannot double is fixed.
     /// `attempt` is the upcoming attempt, from 2. `chance` is a random number in `[0, 1)`.
     ///
     /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.

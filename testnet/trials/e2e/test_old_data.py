@@ -101,7 +101,7 @@ def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]
 
 def compare(path: str, old: Any, new: Any, also_free: set[str] | None = None) -> None:
     free = set().union(also_free or (), *(names for start, names in FREE_FIELDS.items() if path.startswith(start)))
-    if path == "calendars":
+    if isinstance(old, dict) and "items" in old:
         # Each start of a member adds a revision to the list, and leaves those of its items alone.
         old = {name: value for name, value in old.items() if name != "rev"}
     if path == "incidents":

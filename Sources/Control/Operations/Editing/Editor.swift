@@ -145,8 +145,12 @@ package struct Editor: Sendable {
             try await store.commit(edits, id: id, author: caller.author, posting: writes)
         }
         // A failure here costs speed only: the nodes also read all changes from the store's log.
-        await bestEffort { try await replica.apply([batch]) }
+        let outcome = await ifSuccessful { try await replica.apply([batch]) }
         fleet.announce(batch)
+        // A new token must work at once, also if another member has committed just before.
+        if case .gap = outcome, edits.contains(where: { $0.key.kind == .token }) {
+            _ = await tailer.catchUp()
+        }
         return batch
     }
 

@@ -8,7 +8,9 @@ package struct OwnedFields: Sendable {
     /// Dotted paths, each of which includes the fields below it.
     package let paths: [String]
 
-    /// - Parameter fields: The owned fields of each mapping, divided by spaces; `""` is the spec.
+    /// - Parameters:
+    ///   - fields: The owned fields of each mapping, divided by spaces; `""` is the spec.
+    ///   - more: Further owned paths.
     package init(_ fields: [String: String], and more: [String] = []) {
         // The editor keeps the anchor of an interval by itself, for as long as that is right.
         let anchor = ScheduleRules.name(of: \.bounds.anchor)

@@ -122,7 +122,7 @@ extension ShellTask {
     /// Whether `line` is like `a; b`; loops, conditions and groups need their semicolons.
     private static func isSequence(_ line: String) -> Bool {
         let starts = line.split(separator: ";").compactMap { $0.split(separator: " ").first }
-        return starts.count > 1 && !starts.contains { ["do", "then", "}"].contains($0) }
+        return starts.count > 1 && !starts.contains { ["do", "then", "{", "}"].contains($0) }
     }
 
     /// `text` without its comments, quoted parts and escaped characters.
