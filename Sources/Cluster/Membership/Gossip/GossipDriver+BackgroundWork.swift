@@ -201,7 +201,12 @@ extension GossipDriver {
     private func serve(_ socket: Socket) async {
         let client = socket.remoteAddress
         do throws(GossipStreamError) {
-            try await streamService.serve(socket) { await self.reply(to: $0, from: client) }
+            try await streamService.serve(
+                socket,
+                // The peer is waiting for this member to read its registration from the store.
+                onPositionRequest: { [backgroundQueue] in backgroundQueue.post(.catchUp) },
+                askDriver: { await self.reply(to: $0, from: client) }
+            )
         } catch {
             recordFailure(error, with: client?.description ?? "guest")
         }

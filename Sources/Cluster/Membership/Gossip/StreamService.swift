@@ -75,8 +75,10 @@ actor StreamService {
     /// Serves requests until the peer closes the connection.
     ///
     /// `askDriver` answers the requests that need gossip's state: pings and member lists.
+    /// `onPositionRequest` is called when a peer asks how far this member has read the job list.
     func serve(
         _ socket: Socket,
+        onPositionRequest: @Sendable () -> Void,
         askDriver: @Sendable (StreamRequest) async -> StreamReply
     ) async throws(GossipStreamError) {
         let (ticket, readiness) = begin(Self.connectionTimeout)
@@ -103,6 +105,7 @@ actor StreamService {
             case .pull(let revision):
                 try await pipe.send(reply: reply { try await batches(after: revision) })
             case .audit(let query):
+                if case .root(_, .start) = query { onPositionRequest() }
                 try await pipe.send(reply: reply { .audit(try await response(query)) })
             case .snapshot(let key, let base):
                 try await sendSnapshot(after: key, base: base, over: &pipe)
