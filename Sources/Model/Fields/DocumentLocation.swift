@@ -75,8 +75,9 @@ package struct DocumentLocation {
         }
         guard context.collectsErrors else { return members }
         let unknownNames = members.keys.filter { !known.contains($0) }
-        for name in unknownNames.sorted() where context.collectsErrors {
-            self[name].report(known.unknownFieldError(of: name))
+        for (index, name) in unknownNames.sorted().enumerated() where context.collectsErrors {
+            // The list of fields is long, so it is not repeated for every one of many errors.
+            self[name].report(known.unknownFieldError(of: name, listsFields: index < 10))
         }
         return members
     }

@@ -44,14 +44,16 @@ package struct KnownNames: Sendable {
 
     var joinedNames: String { ordered.joined(separator: ", ") }
 
-    func unknownFieldError(of unknownName: String) -> Reason {
+    /// The error for `unknownName`; with `listsFields`, it lists the known names if none is near.
+    func unknownFieldError(of unknownName: String, listsFields: Bool) -> Reason {
         if let reason = advice[unknownName] { return reason }
         let near = nearest(to: unknownName) ?? nestedPath(of: unknownName)
+        let isListed = listsFields && near == nil
         return Reasons.validation.unknownField(
             unknownName.forDisplay,
             near,
-            near == nil ? groups?.common ?? ordered : [],
-            near == nil ? groups?.others : nil
+            isListed ? groups?.common ?? ordered : [],
+            isListed ? groups?.others : nil
         )
     }
 
