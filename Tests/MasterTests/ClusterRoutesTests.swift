@@ -20,9 +20,10 @@ struct `Members as a master tells of them` {
     @Test func `are well, or it says what is wrong with each`() async throws {
         let yard = try await ClusterYard()
         let (sound, ill) = (try await yard.open("n1"), try await yard.open("n2"))
+        for member in [sound, ill] { await member.join() }
+        try await requireEventually { try await yard.snapshot(of: "n2")?["is_current"] == true }
         // Its disk has failed: it will never have what the list gets from now on.
         await ill.replica.close()
-        for member in [sound, ill] { await member.join() }
         await ill.gossip.setFlags([.draining, .stale])
         await ill.gossip.setZoneData("1999a")
         for number in 0..<12 {

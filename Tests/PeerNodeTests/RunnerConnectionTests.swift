@@ -297,11 +297,11 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner that is about to leave takes no orders of the next node`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let former = await link()
-        let order = RunOrder.shell("trap '' TERM; while :; do sleep 0.02; done") { spec in
-            spec.killGrace = .seconds(1)
-        }
-        await former.start(order)
-        try await requireEventually { await !runner.world.manager.active.isEmpty }
+        // A run that is stopped before its command has started is returned, not lost.
+        let started = folder + "/started"
+        let command = "trap '' TERM; : > \(started); while :; do sleep 0.02; done"
+        await former.start(.shell(command) { $0.killGrace = .seconds(1) })
+        try await requireEventually { FileStore.exists(started) }
         async let stopped: Void = former.stop(grace: .zero)
         try await requireEventually { await runner.isStopping }
         let stranger = LineChannel(

@@ -93,8 +93,10 @@ final class RunnerHoldTests {
     }
 
     @Test func `a run that is lost anyway delays no takeover`() async throws {
-        await link.start(.shell("sleep 60"))
-        try await requireEventually { !runner.world.journal.isEmpty }
+        // A run that is stopped before its command has started is returned, not lost.
+        let started = folder.path("started")
+        await link.start(.shell(": > \(started); sleep 60"))
+        try await requireEventually { FileStore.exists(started) }
         let now = SystemClock.monotonic
         await link.rely(on: SessionTrust(session: trust.session, until: now, grace: .seconds(5)))
         try await requireEventually { await link.runs.isEmpty }
