@@ -23,6 +23,8 @@ extension NodeContext {
             logged = hold
             if await dispatcher.isHeld != (hold != nil) {
                 await dispatcher.handle(.held(hold != nil))
+                // A node begins as held, and must accept workers as soon as it is ready.
+                await publishStatus()
             }
             try await waitForKeyringChange(after: seen)
         }
