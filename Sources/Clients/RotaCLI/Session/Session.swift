@@ -4,6 +4,7 @@ internal import API
 package import CommandTable
 package import CronEval
 internal import Fields
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -76,15 +77,12 @@ package struct Session: Sendable {
         if let preview = status?[JobView.Status.name(of: \.preview)] {
             printPreview(ScheduleView(lenient: preview))
         }
-        func warnings(of object: Value?) -> [String] {
-            object?[JobView.name(of: \.status)]?[JobView.Status.name(of: \.warnings)]?.allStrings
-                ?? []
-        }
-        // What the object had before this edit is not repeated.
-        printWarnings(
-            warnings(of: object).filter { !warnings(of: former).contains($0) },
-            about: title
-        )
+        // A warning from before this edit is not repeated, unless it says that the job cannot run.
+        let formerStatus = former?[JobView.name(of: \.status)].map { JobView.Status(lenient: $0) }
+        let known = (formerStatus?.codedWarnings ?? [])
+            .filter { $0.code != Reasons.warnings.decidedAhead.code }.map(\.text)
+        let warnings = status?[JobView.Status.name(of: \.warnings)]?.allStrings ?? []
+        printWarnings(warnings.filter { !known.contains($0) }, about: title)
     }
 
     /// Prints the master's `warnings` about the object named `title`.
