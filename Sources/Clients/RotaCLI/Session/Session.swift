@@ -79,8 +79,9 @@ package struct Session: Sendable {
         }
         // A warning from before this edit is not repeated, unless it says that the job cannot run.
         let formerStatus = former?[JobView.name(of: \.status)].map { JobView.Status(lenient: $0) }
-        let known = (formerStatus?.codedWarnings ?? [])
-            .filter { $0.code != Reasons.warnings.decidedAhead.code }.map(\.text)
+        let repeated = (formerStatus?.codedWarnings ?? [])
+            .filter { $0.code == Reasons.warnings.decidedAhead.code }.map(\.text)
+        let known = (formerStatus?.warnings ?? []).filter { !repeated.contains($0) }
         let warnings = status?[JobView.Status.name(of: \.warnings)]?.allStrings ?? []
         printWarnings(warnings.filter { !known.contains($0) }, about: title)
     }
