@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import resource
+import subprocess
 import time
 from collections.abc import Callable, Iterator
 
@@ -57,8 +58,21 @@ def runner_of(cluster: Cluster, node: str) -> int:
 
 @contextlib.contextmanager
 def no_descriptors(process: int) -> Iterator[None]:
+    """Lets the runner `process` open nothing, from a moment at which it has no task.
+
+    Under a real limit, a task that ends frees the descriptors with which the runner looks for its processes. Under this one it frees
+    none, so its run would rightly stay open, and its job's next times would be skipped as overlaps.
+    """
     limits = resource.prlimit(process, resource.RLIMIT_NOFILE)
-    resource.prlimit(process, resource.RLIMIT_NOFILE, (3, limits[1]))
+
+    def limit_if_idle() -> bool:
+        resource.prlimit(process, resource.RLIMIT_NOFILE, (3, limits[1]))
+        if subprocess.run(["pgrep", "--parent", str(process)], stdout=subprocess.DEVNULL).returncode == 1:
+            return True
+        resource.prlimit(process, resource.RLIMIT_NOFILE, limits)
+        return False
+
+    eventually(limit_if_idle, what="the runner has no task")
     yield
     resource.prlimit(process, resource.RLIMIT_NOFILE, limits)
 
