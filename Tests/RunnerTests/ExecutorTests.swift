@@ -13,7 +13,7 @@ import Vocabulary
         return (1...3_600).first { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             if let beat = beat(second) { watch.record(beat, at: now) }
-            if isKillTaken == true, second >= 10 { watch.recordKillAccepted(at: now) }
+            if let isKillTaken, second >= 10 { watch.recordKill(isAccepted: isKillTaken, at: now) }
             if isKillTaken != nil, second >= 30 { watch.endGrace(at: now) }
             return watch.givesUp(at: now)
         }
@@ -23,6 +23,26 @@ import Vocabulary
     func `ends with the grace of a kill, whatever idleBeat says`(beat: ExecutorWatch.Beat) {
         #expect(end(isKillTaken: true) { _ in beat } == 30)
         #expect(end(isKillTaken: false) { _ in beat } == 120)
+    }
+
+    @Test(
+        arguments: [
+            ([.busy, .idle], false), ([.busy], true), ([.idle], true), ([.unsupported], true),
+            ([.busy, .idle, .busy], true),
+        ] as [([ExecutorWatch.Beat], Bool)]
+    )
+    func `may be failed by a kill, unless its handler was seen to end before`(
+        beats: [ExecutorWatch.Beat],
+        mayBeKilled: Bool
+    ) {
+        let now = MonotonicInstant(sinceBoot: .zero)
+        var watch = ExecutorWatch(startedAt: now)
+        for beat in beats { watch.record(beat, at: now) }
+        #expect(!watch.mayBeKilled)
+        watch.recordKill(isAccepted: false, at: now)
+        watch.record(.idle, at: now)
+        watch.recordKill(isAccepted: true, at: now)
+        #expect(watch.mayBeKilled == mayBeKilled)
     }
 
     @Test func `is lost only if the executor is gone, or idle beyond doubt`() {

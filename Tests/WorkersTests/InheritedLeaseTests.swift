@@ -14,12 +14,13 @@ import Workers
     private func say(
         _ state: String,
         as worker: String = "a",
+        with fields: [String: Value] = [:],
         to lease: inout WorkerLease,
         at milliseconds: Int
     ) throws -> WorkerLease.Outcome {
         let item: Value = ["run": "r", "fence": 1, "state": .string(state)]
         let report = try WorkReport(
-            ["app": "billing", "worker": .string(worker), "runs": [item]],
+            ["app": "billing", "worker": .string(worker), "runs": [item.with(fields)]],
             tenant: "default"
         )
         return lease.handle(
@@ -52,6 +53,8 @@ import Workers
         _ = try say("running", to: &told, at: 1)
         #expect(try say("failed", to: &untold, at: 2).end?.state == .failed)
         #expect(try say("failed", to: &told, at: 2).end?.state == .lost)
+        let own = try say("failed", with: ["before_cancel": true], to: &told, at: 2)
+        #expect(own.end?.state == .failed)
     }
 
     @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws

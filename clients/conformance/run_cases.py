@@ -19,7 +19,7 @@ def handlers_know_their_run_and_end_as_they_say(scene: Scene) -> None:
     ends(scene.node.offer("end", "never"), "failed", "hopeless", -1)
     ends(scene.node.offer("end", "throw"), "failed", "out of stock")
     unreadable = scene.node.offer("end", {"not": "a text"}).wait_for_end()
-    equal([unreadable.get(field) for field in ("state", "retry_ms", "payload_unreadable")], ["failed", -1, True])
+    equal([unreadable.get(field) for field in ("state", "retry_ms", "payload_unreadable", "before_cancel")], ["failed", -1, True, True])
     # No double holds this fence.
     run = scene.node.offer("facts", job="a/b", attempt=3, fence=2**62 + 1, shard="2/8", key="k", timer="订单", traceparent=TRACEPARENT)
     lines = ["::progress 40 two lines", f"::set facts=a/b 3 {2**62 + 1} 2/8 k", f"::set more=订单 {TRACEPARENT}"]

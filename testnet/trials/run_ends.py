@@ -32,11 +32,6 @@ class Case:
     states: list[str]
     fails: bool = False
     kinds: tuple[str, ...] = WATCHED
-    # The states that are right as well, if the order of two events decides what Rota can know.
-    other_states: list[str] | None = None
-
-    def allows(self, begins: int, states: list[str]) -> bool:
-        return begins == self.begins and states in (self.states, self.other_states)
 
 
 class Trial:
@@ -71,6 +66,7 @@ class Trial:
         if awaits_work:
             early = {job for job in self.jobs if not job.startswith(("message", "approval"))}
             eventually(lambda: self.work.begins().keys() == early, what="all work has begun")
+            eventually(lambda: not self.work.receiver.unasked, what="the executor has said that it is busy")
 
     def attempts(self, job: str) -> list[Json]:
         """The job's attempts, oldest first."""
@@ -167,6 +163,8 @@ def loses_its_runner(trial: Trial) -> None:
     trial.start()
     os.kill(trial.runner, signal.SIGKILL)
     eventually(lambda: all(states[0] not in OPEN for job, states in trial.states().items() if not job.startswith("pod")))
+    repeated = [job for job, case in trial.jobs.items() if job.startswith("executor") and case.spec == REPEATS]
+    eventually(lambda: all(len(trial.attempts(job)) == 2 for job in repeated), what="the repetition comes before the callback")
     trial.work.open_gate()
 
 
@@ -195,10 +193,7 @@ TABLE: dict[Fault, list[Case]] = {
     ],
     ends_while_the_node_stalls: [
         Case(RETRIES, 1, ["succeeded"]),
-        # An executor's callback does not say whether a failure is the effect of a kill.
-        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=but("executor", "worker")),
-        # Nor does a worker's report, if the node has just answered an older one with a cancellation.
-        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=("worker",), other_states=["lost", "failed"]),
+        Case(RETRIES, 2, ["failed", "failed"], fails=True),
         *TAKEN_OVER,
     ],
     ends_while_the_worker_stalls: [
@@ -219,7 +214,14 @@ TABLE: dict[Fault, list[Case]] = {
         Case(RETRIES | {"timeout": f"{TIMEOUT}s"}, 2, ["timed-out", "succeeded"]),
     ],
     is_interrupted_by_a_deploy: [Case({}, 2, ["returned", "succeeded"], kinds=("worker",)), Case(NEVER, 1, ["failed"], kinds=("worker",))],
-    loses_its_runner: [Case(RETRIES, 1, ["lost"]), Case(REPEATS, 2, ["lost", "succeeded"]), *TAKEN_OVER],
+    loses_its_runner: [
+        Case(RETRIES, 1, ["lost"], kinds=but("executor")),
+        # Nobody stops the handler, and its callback comes late.
+        Case(RETRIES, 1, ["succeeded"], kinds=("executor",)),
+        Case(RETRIES, 2, ["failed", "failed"], fails=True, kinds=("executor",)),
+        Case(REPEATS, 2, ["lost", "succeeded"]),
+        *TAKEN_OVER,
+    ],
 }
 
 
@@ -236,7 +238,7 @@ def play(fault: Fault, with_containers: bool = False) -> None:
         deadline = time.monotonic() + 60
 
         def wrong_outcomes() -> dict[str, tuple[int, list[str]]]:
-            return {job: outcome for job, outcome in trial.outcomes().items() if not trial.jobs[job].allows(*outcome)}
+            return {job: outcome for job, outcome in trial.outcomes().items() if outcome != wanted[job]}
 
         eventually(lambda: not wrong_outcomes() or time.monotonic() > deadline)
         wrong = wrong_outcomes()

@@ -31,14 +31,20 @@ class Receiver(ThreadingHTTPServer):
         self.arrivals: list[str] = []
         self.failing: set[str] = set()
         self.killed: set[int] = set()
+        self.busy: set[int] = set()
+        # The executor's jobs that are busy, and about which `idleBeat` has not asked yet.
+        self.unasked: set[int] = set()
         Thread(target=self.serve_forever, daemon=True).start()
 
     def execute(self, run: Json) -> None:
         job = run["executorParams"]
+        self.busy.add(run["jobId"])
+        self.unasked.add(run["jobId"])
         self.arrivals.append(job)
         self.killed.discard(run["jobId"])
         eventually(lambda: self.gate.is_set() or run["jobId"] in self.killed, seconds=300)
         code = 500 if job in self.failing or run["jobId"] in self.killed else 200
+        self.busy.discard(run["jobId"])
         report = [{"logId": run["logId"], "logDateTim": run["logDateTime"], "handleCode": code}]
         # Like a real executor, it repeats its callback until that is taken.
         with suppress(OSError, AssertionError):
@@ -60,13 +66,16 @@ class Request(BaseHTTPRequestHandler):
             return self.answer(503, "")
         if job:
             server.arrivals.append(job)
-        if action == "work":
+        if action == "perform":
             server.gate.wait()
         elif action == "run":
             Thread(target=server.execute, args=[json.loads(body)], daemon=True).start()
         elif action == "kill":
             server.killed.add(json.loads(body)["jobId"])
-        self.answer(503 if action == "work" and job in server.failing else 200, json.dumps({"code": 200}))
+        elif action == "idleBeat" and (number := json.loads(body)["jobId"]) in server.busy:
+            self.answer(200, json.dumps({"code": 500}))
+            return server.unasked.discard(number)
+        self.answer(503 if action == "perform" and job in server.failing else 200, json.dumps({"code": 200}))
 
     def do_GET(self) -> None:
         self.answer(200, "open" if self.server.gate.is_set() else "closed")
@@ -101,9 +110,9 @@ class Work:
         self.receiver.failing |= {job} if fails else set()
         match kind:
             case "shell":
-                return {"shell": f"curl -sf --noproxy '*' -X POST {url}/work/{job}"}
+                return {"shell": f"curl -sf --noproxy '*' -X POST {url}/perform/{job}"}
             case "http":
-                return {"http": {"method": "POST", "url": f"{url}/work/{job}"}}
+                return {"http": {"method": "POST", "url": f"{url}/perform/{job}"}}
             case "sql":
                 return {"sql": self.statement(job, fails), "secrets": {"PASSWORD": "secret:db"}}
             case "worker":

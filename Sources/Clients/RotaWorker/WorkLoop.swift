@@ -342,6 +342,9 @@ actor WorkLoop {
     /// Records `end` as the outcome to report for a run, or forgets the run if it is disowned.
     private func ended(_ id: String, _ end: [String: JSON]) {
         var end = end
+        if end["state"]?.text == "failed" {
+            end["before_cancel"] = .bool(open[id]?.graceEnd == nil)
+        }
         let isError = ["cancelled", "failed"].contains(end["state"]?.text)
         if isError, open[id]?.isStopped == true { end = Self.stopped }
         if open[id]?.isDisowned == true { open[id] = nil } else { open[id]?.end = end }

@@ -20,6 +20,10 @@ package struct WorkerLease: Sendable {
         package let reason: Reason?
         /// The requested delay before a retry, if any; negative means never retry.
         package var retry: Duration?
+
+        package init(state: RunState, reason: Reason?, retry: Duration? = nil) {
+            (self.state, self.reason, self.retry) = (state, reason, retry)
+        }
     }
 
     /// The result of processing a report.
@@ -120,8 +124,8 @@ package struct WorkerLease: Sendable {
 
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
         // A failure may be the effect of the cancellation. An inherited run is never given back.
-        let isCancelled =
-            item.state == .failed && hasSentCancellation || item.isCancelledByStop && isInherited
+        let isFailureInDoubt = item.state == .failed && hasSentCancellation && !item.isBeforeCancel
+        let isCancelled = isFailureInDoubt || item.isCancelledByStop && isInherited
         guard isCancelled else { return Self.end(of: item, from: worker) }
         return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
     }

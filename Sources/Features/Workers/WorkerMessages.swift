@@ -73,6 +73,8 @@ package struct WorkReport: Sendable {
         var isPayloadUnreadable: Bool {
             value["payload_unreadable"] == true && retry ?? .zero < .zero
         }
+        /// Whether the handler had failed before its worker cancelled it, if it did so at all.
+        var isBeforeCancel: Bool { value["before_cancel"] == true }
         /// The item as the worker sent it.
         let value: Value
         /// Whether the worker wants to begin the run, which a leaving worker may not.

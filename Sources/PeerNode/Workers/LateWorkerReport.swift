@@ -35,6 +35,26 @@ enum LateWorkerReport {
             self = item.state == .running && keepsResults ? .stillRunning : .refused
             return
         }
+        self = .ended(EndedRun(reportedLate: end, of: run, spec, results: results))
+    }
+
+    private static func results(in output: String) -> [String: String] {
+        output.utf8.split(separator: LogLine.newline).reduce(into: [:]) { results, line in
+            if case .result(let name, let value) = ProgressLine(Array(line)) {
+                results[name] = value
+            }
+        }
+    }
+}
+
+extension EndedRun {
+    /// The `end` that an application has reported for the lost `run`.
+    init(
+        reportedLate end: WorkerLease.End,
+        of run: RunRecord,
+        _ spec: JobSpec,
+        results: [String: String]
+    ) {
         var report = RunReport(
             run: run.id,
             key: run.key,
@@ -47,22 +67,7 @@ enum LateWorkerReport {
         report.retry = end.retry.map(RetryAdvice.init(delay:))
         // A record does not say whether other jobs run after this one, so assume that some do.
         let lane = CommitLane.flows(tenant: run.name.tenant)
-        self = .ended(
-            EndedRun(
-                session: run.session,
-                report: report,
-                retries: spec.retries,
-                lane: lane,
-                timer: run.cause.timer
-            )
-        )
-    }
-
-    private static func results(in output: String) -> [String: String] {
-        output.utf8.split(separator: LogLine.newline).reduce(into: [:]) { results, line in
-            if case .result(let name, let value) = ProgressLine(Array(line)) {
-                results[name] = value
-            }
-        }
+        let (session, timer) = (run.session, run.cause.timer)
+        self.init(session: session, report: report, retries: spec.retries, lane: lane, timer: timer)
     }
 }

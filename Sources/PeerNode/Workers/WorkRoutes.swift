@@ -213,8 +213,22 @@ final class WorkRoutes: Sendable {
         )
         let (run, token) = (RunID(call.capture("id")), CallbackAddress.preauthenticated)
         let isKnown = await node.runner.callback(run, token: token, outcome: outcome)
-        guard isKnown != nil else { throw Problems.nodes.runnerSilent() }
+        guard let isKnown else { throw Problems.nodes.runnerSilent() }
+        if !isKnown { try await Problem.translating { try await endLate(run, with: outcome) } }
         return .json([:])
+    }
+
+    /// Reports an executor's `outcome` of a run that has been declared lost.
+    private func endLate(_ id: RunID, with outcome: CallbackOutcome) async throws {
+        guard let run = try await node.store.run(id), run.state == .lost,
+            let spec = try await node.replica.jobSpec(of: run.key.job), case .executor = spec.task
+        else { return }
+        let end = WorkerLease.End(
+            state: outcome.succeeded ? .succeeded : .failed,
+            reason: outcome.succeeded ? nil : .relaying(outcome.message)
+        )
+        let ended = EndedRun(reportedLate: end, of: run, spec, results: run.values.results)
+        await node.completions.add(.init(ended, chance: .random(in: 0..<1)))
     }
 
     /// The identity on whose behalf `call` acts.

@@ -358,10 +358,12 @@ class WorkLoop:
             self._handlers.call(run._offer["handler"], run, self.loop)
             end = end_after(None, run._is_stopped)
         except BaseException as error:
+            is_before_cancel = not run.cancelled.is_set()
             if not isinstance(error, (Cancelled, Skip, Failed)):
                 run.log(traceback.format_exc().rstrip())
             end = end_after(error, run._is_stopped)
             if end["state"] == "failed":
+                end["before_cancel"] = is_before_cancel
                 log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
         if end["state"] in ("failed", "cancelled"):
             if not self._wait_for_remaining_work(run, end):

@@ -4,6 +4,7 @@ internal import Gossip
 internal import HTTPClient
 internal import HTTPService
 internal import Imports
+internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Operations
@@ -91,14 +92,13 @@ struct XXLJobEndpoint: Endpoint {
         try await member.registry.register(address, token: token, of: app, as: caller)
     }
 
-    /// Forwards each result to its run's node; duplicate or late callbacks are accepted and
-    /// dropped.
+    /// Forwards each result to its run's node; one for a run whose end is already known is
+    /// accepted and dropped.
     private func handleCallbacks(_ body: Value, _ caller: Caller) async throws(Problem) {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Problems.compat.callbacksMalformed()
         }
-        let open = try await member.openRuns(in: caller.tenant)
-        let runs = Dictionary(open.map { (ExecutorTask.logID(of: $0.id), $0) }) { $1 }
+        let runs = try await runs(among: Set(items.compactMap { $0["logId"]?.integer }), caller)
         var unreached: NodeName?
         for item in items {
             guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
@@ -113,9 +113,29 @@ struct XXLJobEndpoint: Endpoint {
         if let unreached { throw Problems.compat.callbackNodeUnreachable("\(unreached)") }
     }
 
+    /// The runs whose ends are not known yet, by log id.
+    private func runs(
+        among ids: Set<Int64>,
+        _ caller: Caller
+    ) async throws(Problem) -> [Int64:
+        RunRecord]
+    {
+        var runs = try await member.openRuns(in: caller.tenant)
+        if !ids.isSubset(of: runs.map { ExecutorTask.logID(of: $0.id) }) {
+            let lost = RunFilter.matching(tenant: caller.tenant, states: [.lost], limit: 1_000)
+            runs += try await member.runs(lost).filter { $0.ending.unconfirmedEnd != nil }
+        }
+        return Dictionary(runs.map { (ExecutorTask.logID(of: $0.id), $0) }) { $1 }
+    }
+
     /// Sends a run's outcome to its node, and returns whether the node accepted it.
+    ///
+    /// Any node can report the end of a lost run, but its own knows whether it has sent a kill.
     private func forward(_ outcome: Value, of run: RunRecord) async -> Bool {
-        let node = member.services.gossip.members.first { $0.name == run.node }
+        let members = member.services.gossip.members
+        let candidates = run.state.isOpen ? members : members.aliveNodes
+        let own = candidates.first { $0.name == run.node }
+        let node = run.state.isOpen ? own : own ?? candidates.randomElement()
         guard let host = node?.httpAddress else { return false }
         let path = "/v1/member/runs/\(run.id)/end"
         return await ifSuccessful {

@@ -172,6 +172,7 @@ package struct ReportRequest: PayloadStruct {
         package var reason = ""
         package var retryMilliseconds: Int?
         package var isPayloadUnreadable = false
+        package var isBeforeCancel = false
         package var text = ""
         package var offset = 0
 
@@ -200,6 +201,12 @@ package struct ReportRequest: PayloadStruct {
                 "payload_unreadable",
                 \.isPayloadUnreadable,
                 "With a `retry_ms` of -1: whether this build cannot read the payload.",
+                as: true
+            ),
+            .defaulted(
+                "before_cancel",
+                \.isBeforeCancel,
+                "After a failure: whether the handler had not been cancelled when it failed.",
                 as: true
             ),
             .defaulted(

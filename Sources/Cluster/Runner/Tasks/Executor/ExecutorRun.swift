@@ -83,10 +83,9 @@ final class ExecutorRun: ProcesslessTask {
                 $0.pause = pause
                 return $0
             }
-            if known.isCancelled, known.outcome == nil, !watch.isKillAccepted,
-                await call.send("kill", to: executor).isSuccess
-            {
-                watch.recordKillAccepted(at: SystemClock.monotonic)
+            if known.isCancelled, known.outcome == nil, !watch.isKillAccepted {
+                let isAccepted = await call.send("kill", to: executor).isSuccess
+                watch.recordKill(isAccepted: isAccepted, at: SystemClock.monotonic)
             }
             if known.isGraceOver { watch.endGrace(at: SystemClock.monotonic) }
             if known.isReleased { break }
@@ -95,7 +94,10 @@ final class ExecutorRun: ProcesslessTask {
             if copy.line > line { watch.recordOutput(at: SystemClock.monotonic) }
             if let outcome = known.outcome {
                 if !outcome.message.isEmpty { emit(.note(outcome.message)) }
-                return .judged(nil, failure: outcome.succeeded ? nil : outcome.message)
+                if outcome.succeeded { return .judged(nil, failure: nil) }
+                return watch.mayBeKilled
+                    ? .judged(nil, failure: outcome.message)
+                    : .reported(.failed, .relaying(outcome.message))
             }
             if let beat = await call.send("idleBeat", to: executor).beat {
                 watch.record(beat, at: SystemClock.monotonic)

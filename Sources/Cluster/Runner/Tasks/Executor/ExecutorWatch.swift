@@ -22,6 +22,11 @@ struct ExecutorWatch {
     private var wasBusy = false
     private var killAcceptedAt: MonotonicInstant?
     private var graceEndedAt: MonotonicInstant?
+    /// Whether the executor was busy with the job, and its latest response says that it is idle.
+    private var hasBecomeIdle = false
+    /// Whether a kill was sent while the handler may have been running, so that a failure may be
+    /// its effect.
+    private(set) var mayBeKilled = false
 
     init(startedAt now: MonotonicInstant) {
         respondedAt = now
@@ -35,6 +40,7 @@ struct ExecutorWatch {
         guard beat != .unsupported || !wasBusy else { return }
         respondedAt = now
         wasBusy = wasBusy || beat == .busy
+        hasBecomeIdle = wasBusy && beat == .idle
         if beat != .idle { activeAt = now }
     }
 
@@ -43,9 +49,12 @@ struct ExecutorWatch {
         activeAt = now
     }
 
-    mutating func recordKillAccepted(at now: MonotonicInstant) {
-        killAcceptedAt = killAcceptedAt ?? now
+    /// Records a kill request, which may have had its effect even if it was not accepted.
+    mutating func recordKill(isAccepted: Bool, at now: MonotonicInstant) {
+        mayBeKilled = mayBeKilled || !hasBecomeIdle
+        if isAccepted { killAcceptedAt = killAcceptedAt ?? now }
     }
+
     /// Records that the grace period of a kill is over.
     mutating func endGrace(at now: MonotonicInstant) { graceEndedAt = graceEndedAt ?? now }
 

@@ -68,7 +68,8 @@ final class OpenRun {
         Wire.State going = thread == null ? Wire.State.started : Wire.State.running;
         End told = end != null && isAll ? end : new End(going, "", null);
         Wire.Item item = new Wire.Item(run.id(), run.fence(), told.state(), piece.offset(),
-                piece.text(), told.why(), told.retryMillis(), told.isPayloadUnreadable());
+                piece.text(), told.why(), told.retryMillis(), told.isPayloadUnreadable(),
+                told.state() == Wire.State.failed && graceEnd == null);
         return new Told(this, item, piece, isAll);
     }
 

@@ -26,7 +26,7 @@ final class Wire {
 
     record Item(
             String run, long fence, State state, long at, String text, String why, Long retry_ms,
-            boolean payload_unreadable) {}
+            boolean payload_unreadable, boolean before_cancel) {}
 
     record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
 
