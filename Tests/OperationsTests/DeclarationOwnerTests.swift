@@ -56,6 +56,27 @@ import Vocabulary
         _ = try await shop.operations.timers.changeTimers(of: job, items, as: worker)
     }
 
+    @Test func `keep a former name from other apps for as long as it forwards`() async throws {
+        try await declare(["pay": ["timers": [:]]])
+        try await declare(["settle": ["timers": [:]]], build: 1, formerly: ["settle": "pay"])
+        func take(_ item: Value) async throws -> Bool {
+            _ = try? await shop.operations.apps.declare(
+                [item],
+                of: "payroll",
+                build: 0,
+                newestLiveBuild: 0,
+                as: Caller.editor.asWorker(of: "payroll")
+            )
+            return try await shop.operations.editor.current(worker.job("pay")) != nil
+        }
+        #expect(try await !take(["name": "pay", "spec": ["timers": [:]]]))
+        _ = try await take(["name": "wages", "spec": ["timers": [:]]])
+        #expect(try await job("wages").job.spec.task.app == "payroll")
+        #expect(try await !take(["name": "pay", "formerly": "wages", "spec": ["timers": [:]]]))
+        _ = try await shop.operations.jobs.remove("settle", expecting: .anything, as: .editor)
+        #expect(try await take(["name": "pay", "formerly": "wages", "spec": ["timers": [:]]]))
+    }
+
     @Test(arguments: 0..<5 as Range<UInt64>)
     func `change a job exactly when no live process owns it`(seed: UInt64) async throws {
         var dice = SeededGenerator(seed: seed)

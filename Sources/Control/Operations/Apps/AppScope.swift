@@ -47,7 +47,7 @@ struct AppScope {
         return Dictionary(uniqueKeysWithValues: fields.map { ($0.name, rule(of: $0)) })
     }
 
-    private let app: String
+    let app: String
     /// Whether the edit comes from the app's code, rather than from a token with a user's role.
     private let isCode: Bool
 

@@ -69,6 +69,7 @@ extension DeclarationAttempt {
             throw Problems.apps.formerJobNotFromCode(old, code.app)
         }
         try scope.requireOwn(caller.job(name), present: nil, isNew: true)
+        try await editor.requireNotForwarding([caller.job(name)], beside: code.app)
         // Policies and downstream jobs get the new name even if they are not the app's.
         let author = modified(caller) { $0.app = nil }
         var steps = [ManifestStep(.job, name, .update)]
@@ -162,6 +163,19 @@ extension Editor {
         let renames = try await codeRenames(in: key.tenant, of: app)
         return try await convertingErrors {
             try await Self.job(formerly: key, among: renames) { try await current($0) }
+        }
+    }
+
+    /// Throws if one of `keys`, which share a tenant, forwards to a job of an app other than `app`.
+    func requireNotForwarding(_ keys: [ObjectKey], beside app: String) async throws(Problem) {
+        guard let tenant = keys.first?.tenant else { return }
+        let others = try await codeRenames(in: tenant, of: nil).filter { $0.name != app }
+        for key in keys {
+            let job = try await convertingErrors {
+                try await Self.job(formerly: key, among: others) { try await current($0) }
+            }
+            guard job != nil else { continue }
+            throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
         }
     }
 

@@ -17,6 +17,7 @@ extension Editor {
             try scope.requireOwn(edit.key, present: former?.jobSpec, isNew: former == nil)
             specs[edit.key.name] = edit.job?.spec
         }
+        try await requireNotForwarding(steps.filter { $0.1 == nil }.map(\.0.key), beside: scope.app)
         for (edit, former) in steps {
             guard let spec = edit.job?.spec else { continue }
             let old = former?.jobSpec
