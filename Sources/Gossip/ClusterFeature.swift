@@ -111,6 +111,10 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case jobSelectors
     /// A job's `alerts`, `unless_output`, a directory below `~`, and the scheduled day as a date.
     case extendedJobFields
+    /// Secrets in the URL of an HTTP task.
+    case secretURLs
+    /// Tokens that belong to a user, and users' roles that are limited to an app.
+    case personalAccess
 
     package var since: Release {
         switch self {
@@ -125,7 +129,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
         case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .extendedJobFields:
+            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess:
             Release(0, 5, 0)
         }
     }
@@ -145,7 +149,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
             .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .extendedJobFields:
+            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess:
             false
         }
     }

@@ -54,6 +54,8 @@ extension ClusterFeature {
         case .containers: job.hasContainer || job.pod != nil
         case .forbiddenRepetition: job.nodeLoss == .never
         case .extendedJobFields: job.hasExtendedFields
+        case .secretURLs:
+            if case .http(let task) = job.task { !task.secretsInURL.isEmpty } else { false }
         case .keptPods: job.pod?.keepFailed != nil
         case .extendedPlaceholders: job.hasNewerNames
         case .jsonNames: job.hasJSONNames
@@ -64,7 +66,7 @@ extension ClusterFeature {
             .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
             .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors:
+            .backupTokens, .jobSelectors, .personalAccess:
             false
         }
     }

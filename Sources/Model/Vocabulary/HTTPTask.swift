@@ -41,6 +41,12 @@ package struct HTTPTask: Hashable, Sendable {
     package static func path(of url: String) -> Substring {
         url.drop { $0 != "/" }.dropFirst(2).drop { !"/?#".contains($0) }
     }
+
+    /// The secrets that the URL is or contains.
+    package var secretsInURL: Set<String> {
+        guard url.utf8.contains(UInt8(ascii: "{")) else { return [] }
+        return ifValid { try TaskTemplate(url) }?.secrets ?? []
+    }
 }
 
 extension JobSpec {

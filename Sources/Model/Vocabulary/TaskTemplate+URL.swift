@@ -8,8 +8,29 @@ extension TaskTemplate {
         with values: [String: String],
         mayBeEmpty: (String) -> Bool
     ) throws(ValidationError) -> String {
+        if let (secret, rest) = leadingSecret {
+            // The secret is a URL of its own, and so is not encoded.
+            let start = Self.secretPrefix + secret
+            var whole = rest
+            whole.prepend(try Self.url(in: values[start] ?? "", called: start))
+            return try whole.filledURL(with: values, mayBeEmpty: mayBeEmpty)
+        }
         let url = try filled(with: values, escape: Self.escapedForURL)
         try checkSegments(of: url, mayBeEmpty: mayBeEmpty)
+        return url
+    }
+
+    /// Returns `text` if it is a URL; the error does not quote it.
+    private static func url(in text: String, called name: String) throws(ValidationError) -> String
+    {
+        let url = String(text.trimmed)
+        guard ["http://", "https://"].contains(where: url.lowercased().hasPrefix),
+            url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+        else {
+            throw ValidationError(
+                detail: "{{\(name)}} is not a URL; save one such as https://example.org/hook in it"
+            )
+        }
         return url
     }
 

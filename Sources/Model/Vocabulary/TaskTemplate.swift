@@ -73,6 +73,8 @@ package struct TaskTemplate: Hashable, Sendable {
         return (placeholders, rest)
     }
 
+    mutating func prepend(_ text: String) { pieces.insert(.text(text), at: 0) }
+
     private mutating func append(text: Substring) {
         if !text.isEmpty { pieces.append(.text(String(text))) }
     }
@@ -116,6 +118,12 @@ package struct TaskTemplate: Hashable, Sendable {
                 if case .secret(let name) = $0.bare { name } else { nil }
             }
         )
+    }
+
+    /// The secret with which the template begins, and the template of all that follows it.
+    package var leadingSecret: (name: String, rest: Self)? {
+        guard case .secret(let name)? = pieces.first else { return nil }
+        return (name, modified(self) { $0.pieces.removeFirst() })
     }
 
     /// The parameters and results that the template uses.

@@ -30,6 +30,13 @@ struct Collector: Sendable {
         }
     }
 
+    /// The URL for messages, without any path of its own, since that may hold a key.
+    var shownURL: String {
+        let path = HTTPTask.path(of: url)
+        return String(url.dropLast(path.count)).withoutCredentials
+            + (path == Self.path ? "" : "/***") + Self.path
+    }
+
     private static func headers(in headerLines: String) throws(MemberError) -> Headers {
         var headers = [(name: "Content-Type", value: "application/json")]
         for (number, line) in zip(1..., TextFileDecoder.lines(in: headerLines))

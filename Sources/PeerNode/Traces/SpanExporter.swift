@@ -54,7 +54,11 @@ final class SpanExporter: Sendable {
         self.init(
             log: log,
             read: { try await store.run($0) },
-            send: { try await client.send(collector.call(with: $0)) }
+            send: { body in
+                do throws(HTTPClientError) {
+                    return try await client.send(collector.call(with: body))
+                } catch { throw error.showing(collector.shownURL) }
+            }
         )
     }
 

@@ -52,6 +52,9 @@ package struct HTTPClientError: Error, Equatable, Sendable {
         self.kind = kind
         self.url = url
     }
+
+    /// The same error with `shown` in place of a URL whose path may be secret.
+    package func showing(_ shown: String) -> Self { Self(kind, url: shown, proxy: proxy) }
 }
 
 extension HTTPClientError.Kind {

@@ -117,6 +117,16 @@ extension JobSpec {
                 String(decoding: RowText.digits(of: Array($0.utf8)), as: UTF8.self)
             }
         }
+        if case .http(let task) = task {
+            // A server's response may quote the path that was requested.
+            for value in task.secretsInURL.compactMap({ secrets[$0] }) {
+                let path = value.contains("://") ? HTTPTask.path(of: String(value.trimmed)) : ""
+                escaped += [TaskTemplate.escapedForURL(value)]
+                escaped += [path, path.prefix { $0 != "?" }].map(String.init).filter {
+                    $0.count > 1
+                }
+            }
+        }
         return plain + escaped.filter { !plain.contains($0) }
     }
 }

@@ -41,6 +41,7 @@ struct GatedFeature: Sendable {
         job(.extendedJobFields, "alerts, unless_output, ~/ or {{scheduled_day}} as a date") {
             $0.hasExtendedFields
         },
+        job(.secretURLs, "a secret in a URL", ClusterFeature.secretURLs.isNeeded),
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

@@ -46,7 +46,7 @@ extension TaskSpec {
     /// The secrets that the task's templates ask for.
     fileprivate var secrets: Set<String> {
         var texts = credentialTemplates + (sqlTask?.parameters ?? [])
-        if let httpTask { texts += Array(httpTask.headers.values) + [httpTask.body] }
+        if let httpTask { texts += Array(httpTask.headers.values) + [httpTask.body, httpTask.url] }
         return texts.reduce(into: []) { names, text in
             names.formUnion(ifValid { try TaskTemplate(text ?? "") }?.secrets ?? [])
         }

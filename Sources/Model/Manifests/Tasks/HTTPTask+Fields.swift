@@ -14,7 +14,8 @@ extension HTTPTask: Document {
             "url",
             \.url,
             .url,
-            help: "The URL to request. After the host it is a template, which cannot use secrets.",
+            help: "The URL to request. After the host it is a template. It can also begin with, or "
+                + "be, a `{{secret.NAME}}` that holds a URL.",
             example: "https://billing.example/v1/close/{{instant}}"
         )
         .required(write: "a URL"),
@@ -69,7 +70,8 @@ extension HTTPTask: Document {
             example: ["https://billing-2.example:8443"]
         )
         .checked { task, members in
-            guard task.url.lowercased().hasPrefix("https:"),
+            // A URL in a secret may be an encrypted one.
+            guard !task.url.lowercased().hasPrefix("http:"),
                 let plain = task.fallbacks.first(where: { $0.lowercased().hasPrefix("http:") })
             else { return }
             members.report(\.fallbacks, Reasons.tasks.fallbackUnencrypted(plain))
@@ -280,18 +282,24 @@ extension Format<String> {
                 } else if authority.utf8.contains(UInt8(ascii: "@")) {
                     location.report(Reasons.tasks.credentialsInURL())
                 }
-                location.checkPublicTemplate(url)
+                location.checkTemplate(url)
             }
     }
 
     fileprivate static var origin: Self {
         url.only("only scheme, host and port, such as https://example.org:8443") {
-            ["", "/"].contains(HTTPTask.path(of: $0))
+            !$0.hasPrefix("{{") && ["", "/"].contains(HTTPTask.path(of: $0))
         }
     }
 
     /// Returns the URL's authority, or `nil` unless its scheme is HTTP or HTTPS.
+    ///
+    /// A leading secret stands for both. Only a path or a query may follow it, since anything else
+    /// could change the host.
     private static func authority(of url: String) -> Substring? {
+        if url.hasPrefix("{{") {
+            return url.prefixMatch(of: /\{\{ *secret\.([\w.-]+) *\}\}(?:$|[\/?])/)?.1
+        }
         let start = String(url.prefix(8)).lowercased()
         return ["http://", "https://"].first(where: start.hasPrefix).map { scheme in
             Substring(url.utf8.dropFirst(scheme.utf8.count).prefix { !"/?#".utf8.contains($0) })

@@ -158,7 +158,8 @@ extension HTTPRun {
             state.cancel = nil
             return (state.status, state.isRedirected ? state.location : nil)
         }
-        if let error {
+        if var error {
+            if !task.secretsInURL.isEmpty { error = error.showing(task.url) }
             let next = state.withLock { $0.isEnding ? nil : $0.plan?.fallBack(after: error.kind) }
             guard let next else {
                 let isUnsent = error.kind.isBeforeSending && !state.withLock(\.hasResponse)
@@ -304,7 +305,7 @@ extension HTTPRun {
                     let status = try await http.send(call).status
                     message = "its server was asked to cancel it: HTTP \(status)"
                 } catch {
-                    message = "the cancel request to its server failed: \(error)"
+                    message = "the cancel request to its server failed: \(error.showing(task.url))"
                 }
             }
             loop.call { [self, message] in
