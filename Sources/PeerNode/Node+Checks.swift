@@ -32,7 +32,8 @@ extension NodeContext {
             await dispatcher.isTrusted
             ? .ok(.session, "the node has a session in the store and can claim runs")
             : .fail(.session, reasons.noSession(), fix: "journalctl -u rota-node")
-        return [session, await checkRunner(), checkCgroups()] + checkHostRule() + checkTraces()
+        return [session, await checkRunner(), checkCgroups()] + (await checkHostRule())
+            + checkTraces()
             + (await checkRefusedEnds()) + (await checkLogOffender()) + checkLogLimit()
             + checkLogStore() + checkKeyFile()
             + (await PodController(self).checkResults())
@@ -95,7 +96,7 @@ extension NodeContext {
     }
 
     /// Checks the host rule, the host owner's limits on tasks; returns only problems.
-    private func checkHostRule() -> [CheckResult] {
+    private func checkHostRule() async -> [CheckResult] {
         let path = settings.host.ruleFile
         let rule: HostRule
         do throws(HostRuleError) {
@@ -106,9 +107,24 @@ extension NodeContext {
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }
             .map { CheckResult.fail(.settings, reasons.noUser(path, $0), fix: "useradd \($0)") }
-        let fix = rule.advice?.asReason ?? reasons.editFile(path)
         return missing + checkContainers(under: rule) + checkKubernetesCredentials(under: rule)
-            + rule.gaps.map { .warn(.settings, $0.reason(in: path), fix: fix) }
+            + (await checkIsolation(under: rule))
+    }
+
+    /// Warns where tasks can reach another tenant's secrets, or the cluster's key.
+    private func checkIsolation(under rule: HostRule) async -> [CheckResult] {
+        let active: [String]
+        do throws(Problem) { active = try await replica.tenantsWithJobs() } catch {
+            return [.warn(.replica, error.reason, fix: "rota doctor --local")]
+        }
+        let (host, keyFile) = (settings.host, settings.member.keyFile)
+        return rule.gaps(among: active, on: host, taskUser: host.taskUser ?? HostUser.own.name) {
+            guard let user = ifSuccessful({ [name = $0] in try HostUser.named(name) }) else {
+                return $0 == HostUser.own.name
+            }
+            // The node's own user can also read the keys in its data folder.
+            return [0, HostUser.ownID].contains(user.userID) || keyFile.map(user.mayRead) == true
+        }.map { $0.warning(about: host.ruleFile, advice: rule.advice?.asReason) }
     }
 
     /// Reports when the tokens and certificates for Kubernetes expire, and fails shortly before.
@@ -188,11 +204,17 @@ extension NodeContext {
 }
 
 extension HostRule.Gap {
-    fileprivate func reason(in path: String) -> Reason {
-        switch self {
-        case .noServeLine: reasons.noServeLine(path)
-        case .unserved(let tenant): reasons.unserved(path, tenant)
-        case .sharedUser(let tenant): reasons.sharedUser(path, tenant)
-        }
+    fileprivate func warning(about path: String, advice: Reason?) -> CheckResult {
+        let (reason, fix) =
+            switch self {
+            case .noServeLine: (reasons.noServeLine(path), reasons.editFile(path))
+            case .unserved(let tenant): (reasons.unserved(path, tenant), reasons.editFile(path))
+            case .sharedUser(let user, let tenants):
+                (reasons.sharedUser(user, tenants), reasons.isolateTenants(path))
+            case .sharedFolder(let folder, let tenants):
+                (reasons.sharedFolder(folder, tenants), reasons.isolateTenants(path))
+            case .readableKey(let user): (reasons.readableKey(user), reasons.separateTaskUser(path))
+            }
+        return .warn(.settings, reason, fix: advice ?? fix)
     }
 }

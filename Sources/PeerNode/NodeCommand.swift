@@ -40,7 +40,8 @@ package enum NodeCommand {
                     )
                 ]
             ),
-            JoinCommand.command(of: .node), RunnerCommand.command, LocalDoctor.command,
+            JoinCommand.command(of: .node), TenantCommand.command, RunnerCommand.command,
+            LocalDoctor.command,
         ]
     )
 
@@ -52,6 +53,7 @@ package enum NodeCommand {
             invocation in
             switch invocation.path.first {
             case "join": try await JoinCommand.run(invocation, as: .node)
+            case "tenant": try TenantCommand.run(invocation)
             case RunnerCommand.name: try await RunnerCommand.run(invocation)
             case "doctor":
                 await LocalDoctor.run(invocation, as: .node, ownChecks: checkLogStore) {

@@ -93,7 +93,7 @@ private struct Furnisher {
             .auditCounter,
             .totalsMark, .peerList, .notifier, .request, .expiry, .userTurn, .acceptance,
             .failedChecks,
-            .nodeProfile, .joinToken, .payloadDefault:
+            .nodeProfile, .joinToken, .payloadDefault, .tenantIsolation:
             #expect(kind.owner == .cluster)
         }
     }

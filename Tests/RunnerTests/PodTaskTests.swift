@@ -168,7 +168,7 @@ import Vocabulary
         let lines = "tenant a namespace prod/default"
         let rule = try HostRuleReader.read("cluster prod https://k /a /t\n" + lines, path: "r")
         #expect(rule.allows(task.site, to: "a") && !rule.allows(task.site, to: "b"))
-        #expect(rule.gaps == [])
+        #expect(rule.gaps(among: [], on: RunnerHost(), taskUser: "task") { _ in false } == [])
         for text in [lines, "cluster prod http://k /a /t"] {
             #expect(throws: HostRuleError.self) { try HostRuleReader.read(text, path: "r") }
         }

@@ -6,9 +6,7 @@ secrets=/etc/rota/secrets
 # As that page says it, with a secret, a client certificate and a database for each tenant.
 make_tenant() {
     local tenant=$1 own=$secrets/$1
-    useradd --system --create-home --home-dir "/var/lib/team-$tenant" "team-$tenant" && chmod 700 "/var/lib/team-$tenant"
-    install -d -m 2750 -g rota "$own"
-    printf 'tenant %s user team-%s\ntenant %s secrets %s\n' "$tenant" "$tenant" "$tenant" "$own" >>/etc/rota/host.rule
+    rota-node tenant add "$tenant"
     echo "word-of-$tenant" >"$own/word"
     echo http://127.0.0.1:8470/ >"$own/url"
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$tenant" -addext subjectAltName=IP:127.0.0.1 \

@@ -40,7 +40,6 @@ struct HostInstaller {
             .flag("no-start", "Write the files, but do not start the members"),
         ]
 
-    private static let serviceUser = "rota"
     private static let installedFolder = ServiceProcess.installedFolder
 
     var plan = HostPlan()
@@ -90,7 +89,7 @@ struct HostInstaller {
         installer = folder.flatMap {
             $0 == FileStore.realPath(Self.installedFolder) ? nil : $0 + "/install"
         }
-        if isSystem, let service = try HostUser.named(Self.serviceUser) {
+        if isSystem, let service = try HostUser.named(HostLayout.serviceUser) {
             user = service
         } else if installer == nil {
             plan.taskUser = nil
@@ -131,7 +130,7 @@ struct HostInstaller {
         // Repeating the command of an old release must not undo an upgrade.
         if let installer, installed == nil || !FileStore.exists(Self.installedFolder) {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
-                let service = try HostUser.named(Self.serviceUser)
+                let service = try HostUser.named(HostLayout.serviceUser)
             else {
                 throw MemberError("the installer \(installer) failed, so this host was not set up")
             }
@@ -246,6 +245,13 @@ struct HostInstaller {
         if installed != nil { try files.removeAll { try Self.file($0.0, contains: $0.1) } }
         guard !files.isEmpty else { return try reportUnchanged() }
         let changes = installed == nil ? [] : try changedSettings()
+        if plan.isolatesTenants {
+            let path = try layout.configuredRuleFile()
+            try HostRuleText(at: path).servingOnlyItsTenants.write()
+            print(
+                "✓ this host serves only the tenants in \(path). Add one: rota-node tenant add NAME"
+            )
+        }
         for (path, text, mode) in files { try write(text, to: path, mode: mode) }
         print("✓ settings and keys are in \(layout.settingsFolder)")
         for change in changes { print("  changed \(change)") }

@@ -8,6 +8,9 @@ package struct HostLayout: Equatable, Sendable {
     /// The layout that the system packages use.
     package static let system = Self(settingsFolder: "/etc/rota", dataFolder: "/var/lib/rota")
 
+    /// The user as whom the packages' members run.
+    package static let serviceUser = "rota"
+
     /// The system layout for root, or a layout in the home folder for any other user.
     static var ofCaller: Self {
         guard HostUser.ownID != 0 else { return .system }
@@ -24,6 +27,8 @@ package struct HostLayout: Equatable, Sendable {
     ///
     /// It is not a line in the settings, which would make package upgrades prompt about changes.
     var logsInStoreFile: String { settingsFolder + "/logs-in-store" }
+    /// The host rule, unless the node's settings name another file.
+    var ruleFile: String { settingsFolder + "/host.rule" }
     var keyFile: String { settingsFolder + "/cluster.key" }
     var authorityFile: String { settingsFolder + "/authority.pem" }
     var authorityKeyFile: String { settingsFolder + "/authority.key" }

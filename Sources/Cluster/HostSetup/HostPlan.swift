@@ -22,6 +22,8 @@ package struct HostPlan: Sendable {
     package var isEphemeral = false
     /// Whether the store, which must be PostgreSQL, also holds the logs.
     package var keepsLogsInStore = false
+    /// Whether a new host is to serve only `default` and the tenants that are set up on it.
+    var isolatesTenants = false
     /// The programs that already run on the host, and whose configured addresses must stay.
     package var programsKeepingAddresses: [MemberProgram] = []
 
@@ -53,6 +55,7 @@ package struct HostPlan: Sendable {
         if programsKeepingAddresses.contains(program), existing != nil {
             for name in ["listen", "gossip", "advertise"] { values[name] = nil }
         }
+        if !file.values(of: "host-rule").isEmpty { values["host-rule"] = nil }
         let changed = values.sorted { $0.key < $1.key }
             .filter { name, value in
                 guard let present = file.values(of: name).first else { return true }
@@ -84,6 +87,9 @@ package struct HostPlan: Sendable {
         case .node:
             values["task-user"] = taskUser
             if isEphemeral { values["ephemeral"] = "yes" }
+            if isolatesTenants, layout.ruleFile != HostLayout.system.ruleFile {
+                values["host-rule"] = layout.ruleFile
+            }
         }
         return values
     }

@@ -5,6 +5,7 @@ internal import ClusterAccess
 package import CommandTable
 package import LockLease
 internal import Membership
+internal import Operations
 internal import Platform
 package import Sealing
 internal import StoreOpening
@@ -12,6 +13,11 @@ internal import Vocabulary
 
 /// Creates a cluster.
 package enum InitCommand {
+    private static let isolation = Option.flag(
+        "isolate-tenants",
+        "Have all hosts serve only default, and the tenants of rota-node tenant add"
+    )
+
     package static let command = Command(
         "init",
         "Creates a new cluster on this host, and starts it",
@@ -21,7 +27,7 @@ package enum InitCommand {
             for the store. SQLite, the default, supports only this one host. PostgreSQL also holds \
             the logs. Keep the recovery file that it writes. Repeating the command changes nothing.
             """,
-        options: HostInstaller.options,
+        options: HostInstaller.options + [isolation],
         examples: [
             Example(
                 "rota-master init",
@@ -46,12 +52,17 @@ package enum InitCommand {
     ) async throws -> Int32 {
         var host = try HostInstaller(invocation, for: .master)
         try host.chooseAddress()
-        let layout = host.plan.layout
+        let (layout, isolates) = (host.plan.layout, invocation.flag(isolation.name))
         if let installed = host.installed {
             try host.requireSame(as: installed, for: .master)
             try host.reportUnchanged()
+            let rule = try layout.configuredRuleFile()
+            if isolates, try !HostRuleText(at: rule).hasServeLine {
+                print("! --\(isolation.name) is only for new clusters. Add a serve line to \(rule)")
+            }
             return 0
         }
+        host.plan.isolatesTenants = isolates
         let given =
             try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
         if case .postgres = try StoreURL(given) { host.plan.keepsLogsInStore = true }
@@ -68,7 +79,7 @@ package enum InitCommand {
         recovery.keepsLogsInStore = host.plan.keepsLogsInStore
         let request: Value = [
             "recovery": .string(recovery.identity.publicKey.base64),
-            "master": .string(host.plan.masterURL),
+            "master": .string(host.plan.masterURL), "isolates": .bool(isolates),
         ]
         let (url, created) = try await host.run(step(makeAdmin), request, onStoreAt: given)
         (recovery.storeURL, recovery.storeFiles) = (url, try StoreFiles.contents(namedIn: url))
@@ -97,6 +108,7 @@ package enum InitCommand {
             try await withStoreRetries {
                 try await RecoveryCommands.register(identity, in: store, by: "init")
             }
+            try await Ledger(store).setIsolatesTenants(request["isolates"] == true)
             let (token, link) = try await makeAdmin(store, request.text("master"))
             return .sparse(["token": .string(token.text), "link": link.map(Value.string) ?? .null])
         }

@@ -66,6 +66,11 @@ struct InstalledHost {
 }
 
 extension HostLayout {
+    /// The host rule that the node reads.
+    func configuredRuleFile() throws -> String {
+        try values(of: "host-rule", for: .node).last ?? ruleFile
+    }
+
     /// The values of the setting `name` in the settings file of `program`, if that exists.
     func values(of name: String, for program: MemberProgram) throws -> [String] {
         let path = settingsFile(of: program)

@@ -156,6 +156,7 @@ package enum JoinCommand {
             host.plan.isEphemeral = host.plan.isEphemeral || scope.isEphemeral
         }
         host.plan.keepsLogsInStore = response.keepsLogsInStore
+        host.plan.isolatesTenants = response.isolatesTenants && installed == nil
         try host.chooseAddress(seen: response.seenAt)
         try host.reportKeptSettings()
         try host.makeFolders()

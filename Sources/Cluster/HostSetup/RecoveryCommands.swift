@@ -204,6 +204,7 @@ package enum RecoveryCommands {
             onStoreAt: given,
             offeredFiles: offered
         )
+        host.plan.isolatesTenants = found["isolates"] == true && host.installed == nil
         print("✓ recovered the cluster's keys from the store")
         try host.makeFolders()
         try await AdminContext.save(
@@ -241,7 +242,11 @@ package enum RecoveryCommands {
                 )
             }
             let token = try await makeAdmin(store, request.text("master")).token
-            return ["keys": .string(ring.text), "token": .string(token.text)]
+            let isolates = try await Ledger(store).isolatesTenants()
+            return [
+                "keys": .string(ring.text), "token": .string(token.text),
+                "isolates": .bool(isolates),
+            ]
         }
     }
 

@@ -67,6 +67,19 @@ extension HostUser {
         )
     }
 
+    /// Whether the modes of the file at `path` and of its folders let this user read it.
+    package func mayRead(_ path: String) -> Bool {
+        func has(_ permission: UInt32, on path: String) -> Bool {
+            guard let file = FileStore.status(of: path) else { return false }
+            let shift: UInt32 = file.st_uid == userID ? 6 : groups.contains(file.st_gid) ? 3 : 0
+            return userID == 0 || (file.st_mode >> shift) & permission != 0
+        }
+        guard let real = FileStore.realPath(path) else { return false }
+        let folders = real.indices.dropFirst().filter { real[$0] == "/" }.map { real[..<$0] }
+        return has(UInt32(R_OK), on: real)
+            && folders.allSatisfy { has(UInt32(X_OK), on: String($0)) }
+    }
+
     /// Creates a user from numeric ids alone, which is enough for file access.
     package init(userID: UInt32, groupID: UInt32) {
         self.init(name: "\(userID)", userID: userID, groupID: groupID)

@@ -173,17 +173,38 @@ import Vocabulary
         #expect(steady(HostRule(), at: 300) == HostRule())
     }
 
-    @Test func `names the gaps that a slip of the pen leaves`() throws {
-        #expect(try rule("serve shop bank").gaps == [])
-        #expect(try rule("serve shop\ntenant shop user clerk").gaps == [])
-        #expect(try rule("tenant shop user clerk").gaps == [.noServeLine])
-        #expect(
-            try rule("serve bank\ntenant bnak user clerk").gaps == [
-                .unserved(tenant: "bnak"),
-                .sharedUser(tenant: "bank"),
-            ]
-        )
+    @Test(
+        arguments: [
+            ("", "shop", []), ("serve shop", "bank shop", []),
+            ("", "bank shop", [.sharedUser("task", tenants: both), sharedFolder]),
+            ("isolation none\nuser root task", "bank shop", []),
+            ("serve shop bank\ntenant shop user clerk", "bank shop", [sharedFolder]),
+            ("serve shop bank\ntenant shop user clerk\ntenant shop secrets /s", "bank shop", []),
+            (
+                "serve shop bank\ntenant shop user clerk\ntenant bank user clerk\n"
+                    + "tenant shop secrets /s", "bank shop", [.sharedUser("clerk", tenants: both)]
+            ),
+            ("tenant shop user clerk", "shop", [.noServeLine]),
+            ("serve bank\ntenant bnak user clerk", "bank", [.unserved(tenant: "bnak")]),
+            ("user task root", "shop", [.readableKey(user: "root")]), ("user task root", "", []),
+        ] as [(String, String, [HostRule.Gap])]
+    )
+    func `names what tenants with jobs share`(
+        text: String,
+        active: String,
+        gaps: [HostRule.Gap]
+    )
+        throws
+    {
+        let tenants = active.split(separator: " ").map(String.init)
+        let found = try rule(text).gaps(among: tenants, on: RunnerHost(), taskUser: "task") {
+            $0 == "root"
+        }
+        #expect(found == gaps)
     }
+
+    private static let both = ["bank", "shop"]
+    private static let sharedFolder = HostRule.Gap.sharedFolder("/etc/rota/secrets", tenants: both)
 
     @Test func `leaves users and data sources the names of its new words`() throws {
         #expect(try rule("user tenant serve backup").users == ["tenant", "serve", "backup"])

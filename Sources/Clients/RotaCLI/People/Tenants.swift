@@ -72,7 +72,7 @@ struct Tenants: CommandHandler {
     static func noteOnSharing(by tenant: String) -> String {
         """
         By default, tenants share one Unix user and all slots of the nodes.
-          To separate it, add to each host rule: tenant \(tenant) user USER
+          To separate it, run as root on each node: rota-node tenant add \(tenant)
           To limit its runs: rota tenant set \(tenant) running=NUMBER
 
         """

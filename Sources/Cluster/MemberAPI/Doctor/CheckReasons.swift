@@ -77,9 +77,34 @@ package final class CheckReasons: Catalogue {
         "check-unserved",
         "{path}: the host rule has lines for tenant {tenant}, but no serve line names it"
     )
-    package let sharedUser = Sentence<String, String>(
-        "check-shared-user",
-        "{path}: tenant {tenant} has no user of its own, so its tasks run as the node's task user"
+    package let sharedUser = Sentence<String, [String]>(
+        "check-tenants-share-user",
+        """
+        the Unix user {user} runs the tasks of the tenants {tenants}, so each can read the others' \
+        secrets and signal their tasks
+        """
+    )
+    package let sharedFolder = Sentence<String, [String]>(
+        "check-tenants-share-secrets",
+        "the secret files in {folder} can be used by each of the tenants {tenants}"
+    )
+    package let readableKey = Sentence<String>(
+        "check-tasks-read-key",
+        """
+        tasks can run as {user}, who may read the cluster's key, so anybody who may edit a job \
+        controls the whole cluster
+        """
+    )
+    package let isolateTenants = Sentence<String>(
+        "check-isolate-tenants",
+        """
+        on that host: rota-node tenant add TENANT; if the sharing is meant, add `isolation none` \
+        to {path}
+        """
+    )
+    package let separateTaskUser = Sentence<String>(
+        "check-separate-task-user",
+        "give tasks another user with task-user; if this is meant, add `isolation none` to {path}"
     )
     package let update = PlainSentence(
         "check-update",

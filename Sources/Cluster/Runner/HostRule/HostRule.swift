@@ -39,6 +39,8 @@ package struct HostRule: Equatable, Sendable {
     /// The tenants whose runs this host accepts.
     package var served = ServedTenants.all
     package var tenants: [String: TenantRule] = [:]
+    /// Whether the owner has said that tasks are not meant to be isolated from each other or Rota.
+    var admitsSharing = false
     /// The users reserved for other tenants; see ``narrowed(to:)``.
     private var reservedUsers: Set<String> = []
 

@@ -31,7 +31,7 @@ package struct HostRuleReader {
         case jobFiles = "job-files"
         case serve, tenant, image, mount, cluster, namespace
         case hostNetwork = "host-network"
-        case advice
+        case advice, isolation
 
         /// A hint that describes the keyword's values.
         var usage: String {
@@ -65,6 +65,7 @@ package struct HostRuleReader {
                 write the text to show when a run is refused, such as `advice ask the platform \
                 team`
                 """
+            case .isolation: "write isolation none if all who edit jobs are trusted with this host"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -75,7 +76,8 @@ package struct HostRuleReader {
         ///
         /// The other keywords could be names of users or data sources.
         var isUnambiguous: Bool {
-            ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace, .advice].contains(self)
+            ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace, .advice, .isolation]
+                .contains(self)
         }
     }
 
@@ -150,6 +152,10 @@ package struct HostRuleReader {
         case .cluster: try parseCluster(values)
         case .namespace: rule.sites += try sites(values)
         case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
+        case .isolation:
+            rule.admitsSharing = try parse(word, values) { $0 == "none" ? true : nil }.contains(
+                true
+            )
         case .serve: try parseServed(values)
         case .tenant: try parseTenant(values)
         }

@@ -47,6 +47,7 @@ struct HostAdmission {
         admission.seenAt = call.request.peer
         admission.scope = token?.scope
         admission.keepsLogsInStore = master.settings.keepsLogsInStore
+        admission.isolatesTenants = try await Ledger(master.store).isolatesTenants()
         admission.masters = await master.masterAddresses()
         let names = request.names.map(\.text).joined(separator: ",")
         let diff = token.map { ["join token: \($0.name)"] } ?? []

@@ -44,6 +44,21 @@ extension Replica {
         return found
     }
 
+    /// The tenants that have a job, with one read for each.
+    package nonisolated func tenantsWithJobs() async throws(Problem) -> [String] {
+        var tenants: [String] = []
+        // No name has a tilde, which sorts after all its characters.
+        while let next = try await page(
+            of: .job,
+            in: nil,
+            after: tenants.last.map { ObjectKey(tenant: $0, kind: .job, name: "~") },
+            limit: 1
+        ).first, next.key.tenant != tenants.last {
+            tenants.append(next.key.tenant)
+        }
+        return tenants
+    }
+
     /// Calls `visit` with every object of a kind in a tenant, in name order.
     package nonisolated func forEach(
         _ kind: ObjectKind,

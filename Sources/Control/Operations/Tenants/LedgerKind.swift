@@ -103,6 +103,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case welcome = "welcomed"
     /// The ``PayloadForm`` of the jobs that have none of their own.
     case payloadDefault = "payload-default"
+    /// Present if new hosts serve only the tenants that are set up on them.
+    case tenantIsolation = "tenant-isolation"
     case audit = "audit/"
     case auditCounter = "local/audit"
     /// The position of the last event that the run statistics include.
@@ -165,7 +167,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
             .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile,
-            .joinToken, .payloadDefault, .peerList:
+            .joinToken, .payloadDefault, .peerList, .tenantIsolation:
             .cluster
         }
     }

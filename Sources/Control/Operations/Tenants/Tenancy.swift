@@ -173,3 +173,14 @@ extension Problem {
         Problems.tenants.noSuchTenant(name.sanitized, name.nearest(among: known))
     }
 }
+
+extension Ledger {
+    /// Whether the cluster was created with `init --isolate-tenants`.
+    package func isolatesTenants() async throws(Problem) -> Bool {
+        try await value(LedgerKind.tenantIsolation.prefix) == true
+    }
+
+    package func setIsolatesTenants(_ isolates: Bool) async throws(Problem) {
+        try await post([.setting(LedgerKind.tenantIsolation.prefix, to: isolates ? true : nil)])
+    }
+}

@@ -140,6 +140,7 @@ package struct AdmissionView: PayloadStruct {
     package var seenAt = ""
     package var scope: JoinScope?
     package var keepsLogsInStore = false
+    package var isolatesTenants = false
     package var masters: [String] = []
 
     package static let table = FieldTable<Self>([
@@ -153,6 +154,11 @@ package struct AdmissionView: PayloadStruct {
         .always("seen_at", \.seenAt, "The address that the request came from.", as: "192.0.2.7"),
         .optional("scope", \.scope, "What the join token prescribes, if the host presented one."),
         .defaulted("logs_in_store", \.keepsLogsInStore, "Whether the store also holds the logs."),
+        .defaulted(
+            "isolate_tenants",
+            \.isolatesTenants,
+            "Whether the host is to serve only the tenants that are set up on it."
+        ),
         .defaulted("masters", \.masters, "The masters' addresses.", as: ["192.0.2.1:8470"]),
     ])
 }

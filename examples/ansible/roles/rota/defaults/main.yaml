@@ -10,6 +10,8 @@ rota_inviting_host: ""
 rota_packages: []
 # Further options for init or join, such as [--tag, disk=ssd].
 rota_options: []
+# The tenants besides default whose jobs this host runs, such as [shop, bank].
+rota_tenants: []
 # Settings for node.conf, such as {slots: 16}.
 rota_node_settings: {}
 rota_config_folder: /etc/rota

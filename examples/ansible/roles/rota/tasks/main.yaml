@@ -15,7 +15,7 @@
 - name: Create or join the cluster
   vars:
     rota_commands:
-      first: [rota-master, init, --store-file, /dev/stdin]
+      first: [rota-master, init, --isolate-tenants, --store-file, /dev/stdin]
       master: [rota-master, join, "-", --wait, 2m]
       node: [rota-node, join, "-", --wait, 2m]
   ansible.builtin.command:
@@ -36,6 +36,13 @@
   when: rota_role == 'first' and rota_result is changed
   ansible.builtin.debug:
     var: rota_result.stdout_lines
+
+- name: Give each tenant its user and folder of secrets
+  ansible.builtin.command:
+    argv: [rota-node, tenant, add, "{{ item }}", --config, "{{ rota_config_folder }}/node.conf"]
+  loop: "{{ rota_tenants }}"
+  register: rota_tenant
+  changed_when: "'nothing has changed' not in rota_tenant.stdout"
 
 - name: Write the node's settings
   ansible.builtin.lineinfile:
