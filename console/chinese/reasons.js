@@ -629,7 +629,6 @@ export default {
   'jobs-too-large': ['这些任务的总大小超过 {size}。', 'GET /v1/jobs 可分页列出'],
   'token-not-for-work': '{caller} 的令牌不能领取 {app} 的工作。',
   'chain-beyond-app': '此任务链包含此令牌所属应用之外的任务。',
-  'token-only-for-app': '{caller} 的令牌仅限一个应用的任务。',
   'may-not-name-secret': '不能引用密钥 {secret}，它不属于该应用',
 
   // Why a backup is not restored.

@@ -16,7 +16,15 @@ package struct FeedFilter: Equatable, Sendable {
     /// The kinds to watch; only jobs by default, because other kinds may contain secrets.
     package var kinds: Set<ObjectKind>
 
-    package init(tenants: Set<String>? = nil, kinds: Set<ObjectKind> = [.job]) {
+    /// The objects to watch in each tenant.
+    package var names: AppFilter
+
+    package init(
+        tenants: Set<String>? = nil,
+        kinds: Set<ObjectKind> = [.job],
+        names: AppFilter = .all
+    ) {
+        self.names = names
         self.tenants = tenants
         self.kinds = kinds
     }

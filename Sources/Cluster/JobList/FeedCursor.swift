@@ -242,7 +242,9 @@ package final class FeedCursor: Sendable {
 
     private func items(of records: [ObjectRecord]) -> [FeedItem] {
         records.compactMap { record in
-            guard filter.matches(record.key) else { return nil }
+            guard filter.matches(record.key), filter.names.admits(record.key.name) else {
+                return nil
+            }
             return record.isDeleted ? .delete(record) : .put(record)
         }
     }

@@ -95,6 +95,9 @@ package struct Principal: Equatable, Sendable {
         [roles[tenant], clusterRole].compactMap(\.self).max()
     }
 
+    /// The part of `tenant` that the caller sees.
+    package func filter(in tenant: String) -> AppFilter { AppFilter(scope?.app) }
+
     /// Throws unless the caller has the level `access` in `tenant`.
     func require(_ access: Access, in tenant: String) throws(Problem) {
         if access == .open || access == .signedIn { return }
@@ -107,9 +110,11 @@ package struct Principal: Equatable, Sendable {
             throw .roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
         case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
             throw .roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
+        case .clusterRole:
+            if let app = filter(in: tenant).app { throw Problems.apps.tokenForApp(app) }
         case .cluster where !isMember:
             throw Problems.callers.membersOnly(name, role.word)
-        case .open, .signedIn, .role, .roleOrApp, .clusterRole, .cluster, .worker: break
+        case .open, .signedIn, .role, .roleOrApp, .cluster, .worker: break
         }
     }
 }

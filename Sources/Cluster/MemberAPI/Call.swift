@@ -37,6 +37,9 @@ package struct Call: Sendable {
     /// The path segment captured as `name`, which the route's pattern must contain.
     package func capture(_ name: String) -> String { captures[name] ?? "" }
 
+    /// The part of the tenant that the caller sees.
+    package var filter: AppFilter { principal.filter(in: tenant) }
+
     /// The tenant whose items a listing shows, or `nil` for all tenants.
     package var listedTenant: String? { isForAllTenants ? nil : tenant }
 

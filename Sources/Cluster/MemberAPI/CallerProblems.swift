@@ -61,15 +61,6 @@ package final class CallerProblems: Catalogue {
         "This token has the role backup: it can only read a backup of the cluster.",
         hint: "rota cluster backup FILE, or use another token"
     )
-    package let tokenForApp = ProblemType<String>(
-        "token-for-app",
-        .notAllowed,
-        "This token is for the app {app}: it can access only the jobs {app}/… and their runs.",
-        hint: """
-            Name one of the app's jobs; an app token cannot list jobs, apply manifests or schedule \
-            windows
-            """
-    )
     package let quotaExceeded = ProblemType<Reason, Int, Reason>(
         "share-used-up",
         .rateLimited,

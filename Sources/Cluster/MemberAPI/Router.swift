@@ -130,13 +130,14 @@ package struct Router: Sendable {
         let wanted = captures["tenant"] ?? request.parameter("tenant")
         let tenant = wanted == "*" ? principal.defaultTenant : wanted ?? principal.defaultTenant
         try principal.require(route.access, in: tenant)
-        try Self.requireApp(of: principal, route, captures)
+        let filter = principal.filter(in: tenant)
+        try Self.require([captures["name"], request.parameter("job")], within: filter, route)
         try await checkName(of: wanted, principal, route)
         let call = Call(
             request: request,
             principal: principal,
             tenant: tenant,
-            isForAllTenants: wanted == "*" && principal.clusterRole != nil,
+            isForAllTenants: wanted == "*" && principal.clusterRole != nil && !filter.isLimited,
             captures: captures,
             body: try route.document(of: request)
         )
@@ -144,7 +145,11 @@ package struct Router: Sendable {
         do throws(Problem) {
             let isAbandoned = { @Sendable in route.method == "GET" && request.isAbandoned() }
             response = try await ReadRequest.run(until: isAbandoned) { () async throws(Problem) in
-                try await respond(call, by: route).asYAML(ifWantedBy: request)
+                try await Problem.translating {
+                    try await Editor.$suggestable.withValue(filter) {
+                        try await respond(call, by: route).asYAML(ifWantedBy: request)
+                    }
+                }
             }
         } catch {
             response = error.response
@@ -160,21 +165,18 @@ package struct Router: Sendable {
         return response
     }
 
-    /// Restricts an app's token to that app's jobs, by name; run routes check the job themselves.
-    private static func requireApp(
-        of principal: Principal,
-        _ route: Route,
-        _ captures: [String: String]
+    /// Refuses a request that names an object outside the caller's app, whether or not it exists.
+    ///
+    /// The routes of timers and workers also admit the jobs that the app runs, and so check that.
+    private static func require(
+        _ names: [String?],
+        within filter: AppFilter,
+        _ route: Route
     ) throws(Problem) {
-        if case .roleOrApp = route.access { return }
-        guard let app = principal.scope?.app, ![.signedIn, .worker].contains(route.access),
-            !route.pattern.hasPrefix("/v1/runs/{id}")
+        guard let app = filter.app, case .role = route.access,
+            !names.compactMap(\.self).allSatisfy(filter.admits)
         else { return }
-        guard route.pattern.hasPrefix("/v1/jobs/{name}"),
-            TokenScope.app(app, mayAccess: captures["name"] ?? "")
-        else {
-            throw Problems.callers.tokenForApp(app)
-        }
+        throw Problems.apps.tokenForApp(app)
     }
 
     /// Rejects an invalid tenant name, and `*` on a route that cannot list all tenants.

@@ -115,7 +115,7 @@ struct PingEndpoint: Endpoint {
         guard caller.role > .reader else {
             throw Problems.compat.pingKeyTooWeak()
         }
-        guard TokenScope.app(caller.app, mayAccess: slug) else { throw Self.notFound }
+        guard caller.filter.admits(slug) else { throw Self.notFound }
         let (editor, key) = (member.operations.editor, caller.job(slug))
         if call.parameter("create") == "1", try await editor.current(key) == nil {
             // Without its own uuid, the job could be pinged by every reader.

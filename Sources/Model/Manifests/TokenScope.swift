@@ -56,11 +56,6 @@ package struct TokenScope: Equatable, Sendable {
     /// The short ID by which users refer to the token with this digest.
     package static func id(of digest: String) -> String { String(digest.prefix(12)) }
 
-    /// Whether a token limited to `app` may access the job `name`.
-    package static func app(_ app: String?, mayAccess name: String) -> Bool {
-        app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
-    }
-
     /// The stored body.
     ///
     /// For a token with an `app` or an expiry, the role is stored under `limited`. Release 0.1.0,

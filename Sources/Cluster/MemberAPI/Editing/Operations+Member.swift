@@ -50,7 +50,7 @@ extension Principal {
             via: credentials.compactMap(\.self).joined(separator: ", "),
             master: member.text
         )
-        caller.app = scope?.app
+        caller.app = filter(in: tenant).app
         caller.expires = scope?.expires
         caller.creator = isMember ? "" : scope?.creator ?? name
         return caller

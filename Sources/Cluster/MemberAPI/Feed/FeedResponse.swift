@@ -27,7 +27,7 @@ package enum FeedResponse {
             return try await FeedBody.open(
                 feed,
                 since: since,
-                filter: FeedFilter(tenants: tenants, kinds: kinds ?? watchable),
+                filter: FeedFilter(tenants: tenants, kinds: kinds ?? watchable, names: call.filter),
                 mode: mode,
                 form: FeedFormat(accept: call.request.header("accept")),
                 for: call.principal

@@ -147,7 +147,9 @@ final class TopicBody: HTTPBodyStream {
                 state.position.delivered = index + 1 < batch.events.count ? index + 1 : 0
                 return state.position
             }
-            guard topics.matches(event), tenants?.contains(event.name.tenant) != false else {
+            guard topics.matches(event), tenants?.contains(event.name.tenant) != false,
+                watcher.filter(in: event.name.tenant).admits(event.name.name)
+            else {
                 continue
             }
             bytes += change(.put, event.kind, event.view, at: position)

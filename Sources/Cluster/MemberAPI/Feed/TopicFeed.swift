@@ -53,7 +53,7 @@ package struct TopicFeed: Sendable {
         let form = FeedFormat(accept: call.request.header("accept"))
         let body = TopicBody(topics, tenants: tenants, from: start, form: form, for: call.principal)
         if !topics.kinds.isEmpty {
-            let filter = FeedFilter(tenants: tenants, kinds: topics.kinds)
+            let filter = FeedFilter(tenants: tenants, kinds: topics.kinds, names: call.filter)
             let mode = try FeedResponse.mode(call)
             let cursor = feed.cursor(since: since?.list, filter: filter, mode: mode)
             do throws(FeedError) { try await cursor.prepare() } catch { throw Problem(error) }

@@ -42,7 +42,7 @@ package struct LogProxy: Sendable {
     package func run(of call: Call) async throws(Problem) -> RunRecord {
         let id = RunID(call.capture("id").uppercased())
         guard let run = try await Tenancy(store).run(id, of: call.tenant),
-            TokenScope.app(call.principal.scope?.app, mayAccess: run.name.name)
+            call.filter.admits(run.name.name)
         else { throw .noSuchRun(id) }
         return run
     }

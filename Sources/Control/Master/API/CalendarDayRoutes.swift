@@ -32,6 +32,7 @@ struct CalendarDayRoutes: RouteGroup {
             return DaysView { $0.items = dates.filter(days.contains) }
         }
         Route(Endpoints.readCalendar, .to(.editCalendar)) { request in
+            try caller(request).require(.editCalendar)
             let (field, bytes) =
                 switch (request.body.text, request.body.url) {
                 case (let text?, nil): ("text", Array(text.utf8))

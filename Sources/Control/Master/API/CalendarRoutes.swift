@@ -24,6 +24,7 @@ struct CalendarRoutes: RouteGroup {
             let records = try await master.replica.page(
                 of: .calendar,
                 in: call.listedTenant,
+                within: call.filter,
                 after: ListCursor.key(request.query.page, call, .calendar),
                 limit: request.query.page.limit ?? 50
             )
@@ -36,7 +37,10 @@ struct CalendarRoutes: RouteGroup {
             let record = try await master.editor.record(request.key(.calendar))
             let conditions = try Conditions(request.call.request)
             guard !conditions.isKnown(record) else { return .unchanged(record) }
-            return .json(try await view(record), headers: record.versionHeaders)
+            return .json(
+                try await view(record, request.call.filter),
+                headers: record.versionHeaders
+            )
         }
         Route(Endpoints.replaceCalendar, .to(.editCalendar)) { request in
             let calendar = try await request.replace(.calendar) { expectation in
@@ -73,10 +77,13 @@ struct CalendarRoutes: RouteGroup {
 
     // MARK: Reading
 
-    private func view(_ record: ObjectRecord) async throws(Problem) -> CalendarView {
+    private func view(
+        _ record: ObjectRecord,
+        _ filter: AppFilter
+    ) async throws(Problem) -> CalendarView {
         var view = CalendarView(record)
         let users = try await master.calendars.jobs(using: record.key)
-        view.status = CalendarView.Status(usedBy: users.map(\.name))
+        view.status = CalendarView.Status(usedBy: users.map(\.name).filter(filter.admits))
         return view
     }
 
@@ -86,7 +93,7 @@ struct CalendarRoutes: RouteGroup {
         with calendar: WrittenObject,
         _ query: DryRunQuery
     ) async throws(Problem) -> Reply<CalendarView> {
-        var view = try await view(calendar.record)
+        var view = try await view(calendar.record, .all)
         view.isDryRun = query.isDryRun
         return .changed(
             view,

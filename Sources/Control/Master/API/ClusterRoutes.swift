@@ -45,9 +45,11 @@ struct ClusterRoutes: RouteGroup {
         let tenant = call.listedTenant
         let members = try await master.allMembers()
         let head = await master.replica.position()
-        let running = try await master.openRuns(in: tenant)
         let timers = try await master.withStore { try await $0.openTimerRuns(in: tenant) }
-        let incidents = try await CurrentIncidents(master, of: tenant, using: .store)
+        let running = (try await master.openRuns(in: tenant) + timers).filter {
+            call.filter.admits($0.name.name)
+        }
+        let incidents = try await CurrentIncidents(master, for: call, using: .store)
         var view = ClusterView()
         view.tenant = tenant ?? "*"
         view.revision = head.revision
@@ -57,10 +59,13 @@ struct ClusterRoutes: RouteGroup {
         }
         view.behind = members.aliveNodes.filter { $0.position != head }.map(\.name).sorted()
         for name in try await master.tenants(tenant) {
-            view.jobs += try await master.editor.use(of: .jobs, in: name)
+            view.jobs +=
+                call.filter.isLimited
+                ? try await master.jobs(in: name, within: call.filter).count
+                : try await master.editor.use(of: .jobs, in: name)
         }
-        view.running = running.count + timers.count
-        view.busiestJobs = Self.busiestJobs(of: running + timers, namingTenants: tenant == nil)
+        view.running = running.count
+        view.busiestJobs = Self.busiestJobs(of: running, namingTenants: tenant == nil)
         view.masters = members.count { $0.role == .master && $0.state == .alive }
         view.isLoadingJobs = await master.upcoming.isIndexing
         view.attention = incidents.items.map(\.namingItsMember)

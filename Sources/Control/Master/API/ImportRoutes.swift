@@ -62,7 +62,9 @@ struct ImportRoutes: RouteGroup {
         let names = Set(plan.jobs.map(\.name))
         var jobs: [Value] = []
         try await master.replica.forEach(.job, in: call.tenant) { record in
-            guard record.key.name.hasPrefix(plan.options.prefix) else { return }
+            guard record.key.name.hasPrefix(plan.options.prefix),
+                call.filter.admits(record.key.name)
+            else { return }
             let job = ObjectDocument.value(of: record)
             if matches(job) || names.contains(record.key.name) { jobs.append(job) }
         }

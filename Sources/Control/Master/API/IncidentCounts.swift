@@ -16,14 +16,21 @@ struct IncidentCounts: Sendable {
     /// Counts for `tenant`, or for all tenants if it is `nil`.
     ///
     /// - Throws: If the store does not respond.
-    init(_ master: MasterContext, of tenant: String?) async throws(Problem) {
-        deliveries = try await master.operations.deliveries.counts(in: tenant)
+    init(
+        _ master: MasterContext,
+        of tenant: String?,
+        within filter: AppFilter
+    ) async throws(Problem) {
+        deliveries = try await master.operations.deliveries.counts(in: tenant).filter {
+            filter.admits($0.key.name)
+        }
         timers = try await master.editor.timerSummary()
         timers.jobs = timers.jobs.filter {
-            $1.name != nil && $1.name?.tenant == tenant ?? $1.name?.tenant
+            $1.name.map { $0.tenant == tenant ?? $0.tenant && filter.admits($0.name) } == true
         }
         for name in try await master.tenants(tenant) { byTenant[name] = [:] }
-        for topic in try await CurrentIncidents(master, of: tenant).entries.map(\.incident.topic) {
+        for topic in try await CurrentIncidents(master, of: tenant).entries.map(\.incident.topic)
+        where filter.isConcerned(by: topic) {
             byTenant[topic.tenant, default: [:]][topic.kind, default: 0] += 1
         }
     }

@@ -21,10 +21,11 @@ struct JobMetrics: Sendable {
     init(
         _ master: MasterContext,
         matching terms: JobQuery,
-        in tenant: String?
+        in tenant: String?,
+        within filter: AppFilter
     ) async throws(Problem) {
         var sample = JobSample(limit: Metric.jobLimit)
-        try await master.forEachJob(matching: terms, in: tenant) {
+        try await master.forEachJob(matching: terms, in: tenant, within: filter) {
             if $0.job.isScheduled { sample.add($0.job) }
         }
         let now = master.clock.now

@@ -1,5 +1,6 @@
 // A master's route table, and the headers added to every response.
 
+internal import API
 internal import Compat
 internal import SignIn
 internal import JobList
@@ -78,7 +79,11 @@ enum MasterAPI {
             var guarded = route
             guarded.handler = { call async throws(Problem) in
                 try master.limiter.admit(call, route.access)
-                return try await IdempotencyKeys(master: master).respond(call, by: route)
+                do throws(Problem) {
+                    return try await IdempotencyKeys(master: master).respond(call, by: route)
+                } catch  where error.kind.status < 500 && call.filter.isLimited {
+                    throw try await JobNameMask(master, for: call)?.applied(to: error) ?? error
+                }
             }
             return guarded
         }

@@ -23,14 +23,15 @@ enum MasterMetrics {
         jobs filter: String
     ) async throws(Problem) -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
+        let app = call.filter.app ?? "*"
         let terms = try JobQuery(filter, at: master.clock.now)
         let owner = call.request.parameter("tenant") == nil ? tenant : call.tenant
-        async let jobs = master.jobProbe.result(about: "\(owner ?? "*") \(filter)") {
-            try await JobMetrics(master, matching: terms, in: owner)
+        async let jobs = master.jobProbe.result(about: "\(owner ?? "*") \(app) \(filter)") {
+            try await JobMetrics(master, matching: terms, in: owner, within: call.filter)
         }
         async let isStoreUp = master.storeProbe.isUp(master.store)
-        let incidents = await master.incidentProbe.result(about: tenant) {
-            try await IncidentCounts(master, of: tenant)
+        let incidents = await master.incidentProbe.result(about: "\(tenant ?? "*") \(app)") {
+            try await IncidentCounts(master, of: tenant, within: call.filter)
         }
         var page = MetricsPage()
         page.add(.buildInfo, 1, "master", rotaVersion)

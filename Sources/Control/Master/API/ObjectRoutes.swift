@@ -21,6 +21,7 @@ struct ObjectRoutes<View: Payload>: RouteGroup {
             let page = try await master.replica.page(
                 of: kind,
                 in: request.tenant,
+                within: request.call.filter,
                 behind: request.query.cursor,
                 limit: request.query.limit ?? PageLimits.items
             )

@@ -20,6 +20,9 @@ struct StatsRoutes: RouteGroup {
                 throw Problems.routes.statsQueryInvalid()
             }
             try await master.withStore { try await $0.addUpRuns() }
+            if request.call.filter.isLimited, query.job == nil {
+                return try await totalsOfApp(query, request.call)
+            }
             if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
             var names = query.job.map { NameHistory($0) }
             if let job = query.job,
@@ -74,8 +77,7 @@ struct StatsRoutes: RouteGroup {
         of job: NameHistory?,
         in tenant: String
     ) async throws(Problem) -> [(day: CivilDate, totals: RunTotals)] {
-        let now = master.clock.now
-        let days = (0..<count).map { RunTotals.day(of: now - .seconds(86_400 * $0)) }
+        let days = lastDays(count)
         let keys = days.map { day in
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }
                 ?? [RunTotals.key(on: day, tenant: tenant)]
@@ -84,6 +86,36 @@ struct StatsRoutes: RouteGroup {
         return zip(days, keys).map { day, keys in
             (day, keys.reduce(into: RunTotals(nil)) { $0.merge(RunTotals(sums[$1])) })
         }
+    }
+
+    /// The totals of an app's jobs: of each job for one day, or of them all for each of several.
+    private func totalsOfApp(
+        _ query: StatsQuery,
+        _ call: Call
+    ) async throws(Problem) -> TotalsListing {
+        func jobs(on day: CivilDate) async throws(Problem) -> [(name: String, totals: RunTotals)] {
+            let prefix = RunTotals.key(on: day, tenant: call.tenant, job: "")
+            return try await master.withStore {
+                try await $0.ledger(under: prefix + (call.filter.app ?? ""))
+            }
+            .map { (name: String($0.key.dropFirst(prefix.count)), totals: RunTotals($0.value)) }
+            .filter { call.filter.admits($0.name) }
+        }
+        if let day = query.day {
+            let page = query.page.slice(of: try await jobs(on: day), by: \.name)
+            return page.listing(of: page.items.map { TotalsView($0.totals, on: day, of: $0.name) })
+        }
+        var views: [TotalsView] = []
+        for day in lastDays(query.days ?? 7) {
+            let sum = try await jobs(on: day).reduce(into: RunTotals(nil)) { $0.merge($1.totals) }
+            views.append(TotalsView(sum, on: day, of: nil))
+        }
+        return Listing(all: views)
+    }
+
+    private func lastDays(_ count: Int) -> [CivilDate] {
+        let now = master.clock.now
+        return (0..<count).map { RunTotals.day(of: now - .seconds(86_400 * $0)) }
     }
 
     /// One page of the run totals of `day`, with an item for each job.

@@ -1,6 +1,7 @@
 // Routes for triggers: pending starts that wait for a run to end, for their time, or for a node.
 
 internal import API
+internal import JobIndex
 internal import JobList
 internal import LockLease
 internal import Manifests
@@ -50,6 +51,16 @@ struct TriggerRoutes: RouteGroup {
             let job = try await master.editor.record(key).uid
             let all = try await master.withStore { try await $0.waitingTriggers(of: job) }
             found = TriggerPage(all, limit: limit)
+        } else if request.call.filter.isLimited {
+            let own = try await master.jobs(in: request.tenant, within: request.call.filter)
+            found = try await master.withStore { store in
+                let waiting = try await store.triggerOutlook(perJob: 0).waitingJobs
+                var all: [Trigger] = []
+                for job in own where waiting.contains(job.uid) {
+                    all += try await store.waitingTriggers(of: job.uid)
+                }
+                return TriggerPage(all.sorted { $0.notBefore < $1.notBefore }, limit: limit)
+            }
         } else {
             let filter = TriggerFilter.tenant(request.call.listedTenant)
             found = try await master.withStore {

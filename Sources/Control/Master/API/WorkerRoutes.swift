@@ -27,11 +27,16 @@ struct WorkerRoutes: RouteGroup {
                     drain.state = OpenEnum(.drained)
                 }
             }
-            let all = try await workers(of: tenant) + drains
+            let filter = request.call.filter
+            let all = (try await workers(of: tenant) + drains).filter {
+                filter.admitsWorkers(of: $0.app)
+            }
             let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
             let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
             var items = listed.items
-            let pauses = items.isEmpty ? [] : try await master.jobs(in: tenant).compactMap(\.pause)
+            let pauses =
+                items.isEmpty
+                ? [] : try await master.jobs(in: tenant, within: .all).compactMap(\.pause)
             let owners = Set(pauses.flatMap { $0.parts.map(\.owner) })
             for index in items.indices {
                 items[index].isAppPaused = owners.contains(
@@ -41,7 +46,10 @@ struct WorkerRoutes: RouteGroup {
             return listed.listing(of: items)
         }
         Route(Endpoints.declarations, .role(.reader)) { request in
-            let found = try await operations.apps.declarations(request.query, in: request.tenant)
+            var query = request.query
+            query.app = query.app ?? request.call.filter.app
+            let found = try await operations.apps.declarations(query, in: request.tenant)
+                .filter { request.call.filter.admitsWorkers(of: $0.app) }
             let listed = request.query.page.slice(of: found, by: \.cursor)
             return listed.listing(of: listed.items)
         }
@@ -52,6 +60,7 @@ struct WorkerRoutes: RouteGroup {
             try await setPaused(false, request)
         }
         Route(Endpoints.drainWorkers, .to(.pauseJob)) { request in
+            try caller(request).requireWholeTenant()
             let host = request.path
             guard try await workers(of: request.tenant).contains(where: { $0.isOn(host) }) else {
                 throw Problems.routes.noWorkerOnHost(host.sanitized)

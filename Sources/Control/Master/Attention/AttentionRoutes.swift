@@ -17,8 +17,8 @@ struct AttentionRoutes: RouteGroup {
     var routes: [Route] {
         Route(Endpoints.attention, .role(.reader)) { request in
             let call = request.call
-            var details = IncidentDetails(master, of: call.listedTenant)
-            let incidents = try await CurrentIncidents(master, of: call.listedTenant)
+            var details = IncidentDetails(master, of: call.listedTenant, within: call.filter)
+            let incidents = try await CurrentIncidents(master, for: call)
             var items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
             if let name = request.query.job {
                 let (record, job) = try await master.editor.job(name, tenant: call.tenant)

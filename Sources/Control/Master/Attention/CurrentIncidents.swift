@@ -84,6 +84,20 @@ struct CurrentIncidents {
         }
     }
 
+    /// Builds the list that the caller of `call` may see.
+    init(
+        _ master: MasterContext,
+        for call: Call,
+        using source: LastFailures = .memory
+    ) async throws(Problem) {
+        try await self.init(master, of: call.listedTenant, using: source)
+        guard let mask = try await JobNameMask(master, for: call) else { return }
+        entries = entries.filter { call.filter.isConcerned(by: $0.incident.topic) }.map(
+            mask.applied
+        )
+        elsewhere = [:]
+    }
+
     /// An entry for each job that has a problem with its timers (one-off starts).
     private static func timerIncidents(
         _ master: MasterContext,

@@ -21,13 +21,15 @@ struct IncidentDetails {
 
     private let master: MasterContext
     private let tenant: String?
+    private let filter: AppFilter
     /// The time just before the problems were collected.
     private let began: Instant
     private var rules: [String: MessageRules] = [:]
 
     /// Prepares to add details for `tenant`, or for all tenants if it is `nil`.
-    init(_ master: MasterContext, of tenant: String?) {
+    init(_ master: MasterContext, of tenant: String?, within filter: AppFilter) {
         self.master = master
+        self.filter = filter
         self.tenant = tenant
         began = master.clock.now
     }
@@ -45,7 +47,9 @@ struct IncidentDetails {
             if incident.isStored || incident.since < began { items[index].since = incident.since }
             guard SystemClock.monotonic < deadline else { continue }
             try await addRun(of: incident, to: &items[index])
-            if incident.isStored, incident.topic.tenant == tenant ?? incident.topic.tenant {
+            if !filter.isLimited, incident.isStored,
+                incident.topic.tenant == tenant ?? incident.topic.tenant
+            {
                 items[index].notices = try await notices(of: entry)
             }
         }
@@ -66,9 +70,10 @@ struct IncidentDetails {
         } else if let graph = await ifAvailable({
             try await master.editor.graph(around: key.name, tenant: key.tenant)
         }) {
-            item.notRun = try await GraphViewer(master: master, graph: graph).countNotRun(
-                after: run
-            )
+            item.notRun = try await GraphViewer(master: master, graph: graph, filter: filter)
+                .countNotRun(
+                    after: run
+                )
         }
     }
 

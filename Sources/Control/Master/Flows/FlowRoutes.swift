@@ -60,8 +60,8 @@ struct FlowRoutes: RouteGroup {
     }
 
     private func viewer(around name: String, _ call: Call) async throws(Problem) -> GraphViewer {
-        let graph = try await operations.runs.graph(around: name, as: master.caller(call))
-        return GraphViewer(master: master, graph: graph)
+        let graph = try await master.editor.graph(around: name, tenant: call.tenant)
+        return GraphViewer(master: master, graph: graph, filter: call.filter)
     }
 
     private func approvalRoute(

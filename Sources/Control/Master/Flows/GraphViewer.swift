@@ -14,6 +14,8 @@ struct GraphViewer {
 
     let master: MasterContext
     let graph: JobGraph
+    /// The jobs that are shown; others appear only in the `after` of those.
+    let filter: AppFilter
 
     /// The jobs linked to `name`, with their states at `requested` or the newest scheduled time.
     func view(around name: String, at requested: Instant?) async throws(Problem) -> GraphView {
@@ -69,6 +71,7 @@ struct GraphViewer {
                     }
             }
         }
+        grid.items.removeAll { !filter.admits($0.name) }
         return grid
     }
 
@@ -76,9 +79,10 @@ struct GraphViewer {
     func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
         let name = run.name.name
         let expected = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
-        let jobs = graph.followers(of: name).filter(expected.contains).compactMap {
-            graph.members[$0]?.uid
-        }
+        let jobs = graph.followers(of: name).filter(expected.contains).filter(filter.admits)
+            .compactMap {
+                graph.members[$0]?.uid
+            }
         return try await steps(of: jobs, at: run.key.scheduledTime).steps.count {
             $0?.phase == .passed && $0?.isSkippedByPause == false
         }
@@ -115,12 +119,12 @@ struct GraphViewer {
     /// The layout of each job by name, without its state.
     private func layout() -> [String: GraphView.Step] {
         var items: [String: GraphView.Step] = [:]
-        for (name, position) in graph.layout() {
+        for (name, position) in graph.layout() where filter.admits(name) {
             guard let spec = graph.members[name]?.job.spec else { continue }
             items[name] = GraphView.Step { item in
                 item.name = name
                 item.after = spec.flow.after.mapValues(OpenEnum.init)
-                item.first = graph.chainRoots[name]
+                item.first = graph.chainRoots[name].map { filter.admits($0) ? $0 : name }
                 item.schedule = spec.schedule
                 item.column = position.column
                 item.row = position.row

@@ -17,7 +17,7 @@ extension MasterContext {
     func use(ofPool name: String, as caller: Caller) async throws(Problem) -> PoolUseView {
         let (tenant, limit) = (caller.tenant, Self.poolUseLimit)
         let pool = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name)).key
-        let members = try await jobs(in: tenant).filter { $0.pool == name }
+        let members = try await jobs(in: tenant, within: caller.filter).filter { $0.pool == name }
         let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
         let (runs, starts, due) = try await withStore { store in
             let waiting = try await store.triggerOutlook(perJob: 0).waitingJobs
@@ -38,7 +38,9 @@ extension MasterContext {
             )
         }
         var view = PoolUseView()
-        view.running = try await RunViewer(master: self).views(of: Array(runs.prefix(limit)))
+        view.running = try await RunViewer(master: self).views(
+            of: Array(runs.filter { caller.filter.admits($0.name.name) }.prefix(limit))
+        )
         let waiting = starts.sorted { claimOrder($0) < claimOrder($1) }.prefix(limit)
         view.waiting = try await views(of: Array(waiting), for: caller)
         return view

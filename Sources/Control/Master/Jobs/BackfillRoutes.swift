@@ -43,7 +43,7 @@ struct BackfillRoutes: RouteGroup {
             )
             var page = ListPage<Encoded<BackfillStatusView>>(limit: limit)
             for progress in found {
-                var view = BackfillStatusView(progress)
+                var view = BackfillStatusView(progress, request.call.filter)
                 view.items = nil
                 guard page.add(view, cursor: "") else { break }
             }
@@ -55,12 +55,14 @@ struct BackfillRoutes: RouteGroup {
         }
         Route(Endpoints.backfill, .role(.reader)) { request in
             BackfillStatusView(
-                try await operations.backfills.backfill(request.path, as: caller(request))
+                try await operations.backfills.backfill(request.path, as: caller(request)),
+                request.call.filter
             )
         }
         Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request in
             BackfillStatusView(
-                try await operations.backfills.cancelBackfill(request.path, as: caller(request))
+                try await operations.backfills.cancelBackfill(request.path, as: caller(request)),
+                request.call.filter
             )
         }
     }
@@ -87,7 +89,7 @@ extension BackfillView {
 }
 
 extension BackfillStatusView {
-    fileprivate init(_ progress: BackfillProgress) {
+    fileprivate init(_ progress: BackfillProgress, _ filter: AppFilter) {
         self.init()
         let record = progress.record
         id = record.id
@@ -112,7 +114,9 @@ extension BackfillStatusView {
             Item { item in
                 item.scheduledTime = found.scheduledTime
                 item.state = OpenEnum(found.state)
-                item.job = found.run?.name.name ?? found.pausedJob
+                let job = found.run?.name.name ?? found.pausedJob
+                guard job.map(filter.admits) != false else { return }
+                item.job = job
                 item.run = found.run?.id
             }
         }

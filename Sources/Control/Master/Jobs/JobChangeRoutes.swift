@@ -15,6 +15,7 @@ struct JobChangeRoutes: RouteGroup {
                 throw Problems.routes.nameMissing().at("#/name", Problems.routes.writeNameAndSpec())
             }
             try request.call.checkTenant(request.body.tenant)
+            try caller(request).requireOwn(job: name)
             let job = try await operations.jobs.add(
                 name,
                 request.body.spec.value,

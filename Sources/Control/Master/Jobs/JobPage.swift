@@ -61,6 +61,7 @@ struct JobPage {
             let records = try await master.replica.page(
                 of: .job,
                 in: call.listedTenant,
+                within: call.filter,
                 after: after,
                 limit: limit + 1
             )
@@ -90,7 +91,12 @@ struct JobPage {
             cursor: query.page.cursor,
             limit: limit
         )
-        try await master.forEachJob(matching: terms, in: call.listedTenant, for: selection.order) {
+        try await master.forEachJob(
+            matching: terms,
+            in: call.listedTenant,
+            within: call.filter,
+            for: selection.order
+        ) {
             selection.add($0)
         }
         var page = ListPage<ObjectRecord>(next: selection.next)
@@ -119,7 +125,9 @@ struct JobPage {
         let now = master.clock.now
         let decided = try await master.withStore { try await $0.cursors(of: jobs.items.map(\.uid)) }
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
-            let isCacheable = paths.isEmpty && decided[record.uid]?.isAhead(of: now) != true
+            let isCacheable =
+                paths.isEmpty && !call.filter.isLimited
+                && decided[record.uid]?.isAhead(of: now) != true
             let source = JobJSONCache.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],

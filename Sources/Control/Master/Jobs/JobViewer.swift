@@ -93,7 +93,9 @@ struct JobViewer {
             view.status.plannedPauses = job.plannedPauses.filter { $0.since > now }.map(
                 PauseView.init
             )
-            view.status.followers = job.links.followers.keys.sorted()
+            view.status.followers = job.links.followers.keys.sorted().filter(
+                viewer.filter(in: record.key.tenant).admits
+            )
             view.status.codedWarnings = job.spec.warnings(ofJob: record.uid)
             view.status.warnings = view.status.codedWarnings.map(\.text)
         }

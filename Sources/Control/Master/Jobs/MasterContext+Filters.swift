@@ -14,6 +14,7 @@ extension MasterContext {
     func forEachJob(
         matching terms: JobQuery,
         in tenant: String?,
+        within filter: AppFilter,
         for order: JobOrder = .name,
         _ visit: (JobFacts) -> Void
     ) async throws(Problem) {
@@ -29,7 +30,7 @@ extension MasterContext {
             by: \.key.job
         )
         for table in jobs {
-            for job in table.values {
+            for job in table.values where filter.admits(job.key.name) {
                 var facts = JobFacts(job: job)
                 if needsLast { facts.last = last[job.uid] ?? nil }
                 if !running.isEmpty { facts.running = running[job.uid]?.map(\.node) ?? [] }
@@ -38,13 +39,18 @@ extension MasterContext {
         }
     }
 
-    /// The jobs that match the text of a `filter`, in no order.
+    /// The jobs that match the text of some `terms`, in no order.
     func jobs(
-        matching filter: String = "",
-        in tenant: String?
+        matching terms: String = "",
+        in tenant: String?,
+        within filter: AppFilter
     ) async throws(Problem) -> [JobSummary] {
         var found: [JobSummary] = []
-        try await forEachJob(matching: try JobQuery(filter, at: clock.now), in: tenant) {
+        try await forEachJob(
+            matching: try JobQuery(terms, at: clock.now),
+            in: tenant,
+            within: filter
+        ) {
             found.append($0.job)
         }
         return found

@@ -25,11 +25,13 @@ struct PauseRoutes: RouteGroup {
             return try await master.reply(withJob: record, to: request) { job in
                 guard !job.status.followers.isEmpty else { return }
                 let graph = await ifAvailable {
-                    try await operations.runs.graph(around: name, as: caller(request))
+                    try await master.editor.graph(around: name, tenant: request.tenant)
                 }
-                job.status.blockedJobs = graph?.followers(of: name)
+                let filter = request.call.filter
+                job.status.blockedJobs = graph?.followers(of: name).filter(filter.admits)
                 let start = request.body.start ?? master.clock.now
-                for follower in graph?.followers(despitePauseOf: name, at: start) ?? [] {
+                for follower in graph?.followers(despitePauseOf: name, at: start) ?? []
+                where filter.admits(follower) {
                     job.status.codedWarnings.append(Reasons.warnings.runsDespitePause(follower))
                 }
             }

@@ -16,8 +16,6 @@ struct AudienceRoutes: RouteGroup {
     var routes: [Route] {
         Route(Endpoints.audience, .role(.reader)) { request in
             let caller = caller(request)
-            // An app's token may read its jobs, but not policies or the addresses in them.
-            if let app = caller.app { throw Problems.callers.tokenForApp(app) }
             let query = request.query
             let spec =
                 query.isDraft
@@ -37,8 +35,10 @@ struct AudienceRoutes: RouteGroup {
             let rules = try await operations.messages.messageRules(caller(request))
             var view = ChannelUseView()
             view.policies = rules.policies(naming: key)
-            view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
-                .firstNames
+            view.jobs = try await master.jobs(in: key.tenant, within: request.call.filter).filter {
+                $0.channel == key.name
+            }
+            .firstNames
             view.last = try await operations.messageLog.page(
                 of: key.tenant,
                 after: nil,

@@ -15,7 +15,7 @@ struct IncidentRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.incidents, .role(.reader)) { request in
-            let current = try await CurrentIncidents(master, of: request.call.listedTenant)
+            let current = try await CurrentIncidents(master, for: request.call)
             let open = request.query.slice(of: current.entries, by: \.incident.sortKey)
             return open.listing(of: current.views(of: Array(open.items)))
         }
@@ -33,7 +33,12 @@ struct IncidentRoutes: RouteGroup {
         }
         Route(Endpoints.silences, .role(.reader)) { request in
             let all = try await operations.messageLog.silences(at: master.clock.now)
-            let own = request.query.slice(of: all.filter { $0.tenant == request.tenant }, by: \.id)
+            let own = request.query.slice(
+                of: all.filter {
+                    $0.tenant == request.tenant && request.call.filter.covers($0.selector)
+                },
+                by: \.id
+            )
             return own.listing(of: own.items.map(SilenceView.init))
         }
         Route(Endpoints.addSilence, .to(.silenceIncidents)) { request in

@@ -25,7 +25,9 @@ struct MessageRoutes: RouteGroup {
             return try await response(ids, within: request.query.wait, request.call)
         }
         Route(Endpoints.message, .role(.reader)) { request in
-            guard let entry = try await log.entry(request.path, in: request.tenant) else {
+            guard !request.call.filter.isLimited,
+                let entry = try await log.entry(request.path, in: request.tenant)
+            else {
                 throw Problem.noSuch("message", request.path.truncated(to: 40).sanitized)
             }
             return entry
@@ -60,6 +62,8 @@ struct MessageRoutes: RouteGroup {
     private func list(
         _ request: APIRequest<Nothing, MessagesQuery, Nothing>
     ) async throws(Problem) -> MessageListing {
+        // Messages have their recipients' addresses, and belong to the tenant as its policies do.
+        guard !request.call.filter.isLimited else { return Listing(all: []) }
         let query = request.query
         let id = query.run.map { RunID($0.text.uppercased()) }
         var start: Instant?

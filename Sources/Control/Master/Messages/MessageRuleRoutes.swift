@@ -92,7 +92,7 @@ struct MessageRuleRoutes: RouteGroup {
             try await operations.messages.simulatePolicies(of: simulated, since: start, as: caller)
         )
         var coverage = AlertCoverage(all)
-        let uncovered = try await master.jobs(in: caller.tenant).filter {
+        let uncovered = try await master.jobs(in: caller.tenant, within: caller.filter).filter {
             !coverage.covers($0.key, owner: $0.writtenOwner, labels: $0.writtenLabels)
         }
         view.uncoveredJobs = uncovered.firstNames

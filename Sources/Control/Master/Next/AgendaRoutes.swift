@@ -35,7 +35,8 @@ struct AgendaRoutes: RouteGroup {
         // This refreshes the next due times, by which the jobs are selected.
         view.isComplete = await master.upcoming.order(of: tenant, after: now, until: Self.deadline)
             .isComplete
-        let jobs = try await master.jobs(matching: request.query.terms, in: tenant)
+        let filter = request.call.filter
+        let jobs = try await master.jobs(matching: request.query.terms, in: tenant, within: filter)
         var read: [String: (uid: UID, hasFollowers: Bool)] = [:]
         let deadline = Self.deadline
         for summary in table.candidates(among: jobs) {
@@ -51,12 +52,15 @@ struct AgendaRoutes: RouteGroup {
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)
         }
-        let windows = try await operations.windows.list(in: tenant)
+        let windows = try await operations.windows.list(in: tenant, within: filter)
         let pauses = SharedPauses(of: jobs, besides: Set(windows.map(\.pause.reason)), at: now)
         view.items = table.items
         view.pauses = pauses.items
         view.isComplete = view.isComplete && table.isComplete && pauses.isComplete
         try await addDetails(to: &view, of: read, in: tenant)
+        for index in view.items.indices {
+            view.items[index].downstreamJobs.removeAll { !filter.admits($0) }
+        }
         return view
     }
 

@@ -34,7 +34,8 @@ struct LoadRoutes: RouteGroup {
         )
         while isComplete, let dueJob = order.next(), dueJob.due < table.end {
             let key = ObjectKey(tenant: request.tenant, kind: .job, name: dueJob.name)
-            if let record = try await master.replica.object(key),
+            if request.call.filter.admits(key.name),
+                let record = try await master.replica.object(key),
                 let job = ifValid({ try Editor.decode(record) }),
                 let schedule = try await master.schedules.schedule(of: record, job)
             {

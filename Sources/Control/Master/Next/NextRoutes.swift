@@ -24,7 +24,7 @@ struct NextRoutes: RouteGroup {
     var routes: [Route] {
         Route(Endpoints.upcoming, .role(.reader)) { request in
             try await master.waitForMinRevision(of: request.call)
-            let filter = try Filter(request.query)
+            let filter = try Filter(request.query, within: request.call.filter)
             let now = master.clock.now
             let deadline = SystemClock.monotonic + Self.timeout
             let found = await master.upcoming.order(of: request.tenant, after: now, until: deadline)
@@ -36,9 +36,12 @@ struct NextRoutes: RouteGroup {
             let open = items.filter { job, start in
                 cursors?[job].map { !$0.isAhead(of: now) || $0 < start.scheduledTime } ?? true
             }
+            let own =
+                filter.app.isLimited && found.isComplete
+                ? try await master.jobs(in: request.tenant, within: filter.app).count : nil
             return UpcomingView { view in
                 view.items = open.map { Encoded($0.start) }
-                view.jobs = found.jobs
+                view.jobs = own ?? found.jobs
                 view.isComplete = found.isComplete && isAll
                 view.respondedAt = now
             }
@@ -50,10 +53,12 @@ struct NextRoutes: RouteGroup {
         let query: UpcomingQuery
         let text: Needle
         let label: String?
+        let app: AppFilter
         /// The most scheduled times listed for each job.
         var perJob: Int
 
-        init(_ query: UpcomingQuery) throws(Problem) {
+        init(_ query: UpcomingQuery, within app: AppFilter) throws(Problem) {
+            self.app = app
             self.query = query
             text = try JobFilter(query.text).needle
             label = query.label?.lowercased()
@@ -96,7 +101,7 @@ struct NextRoutes: RouteGroup {
             } else if let dueJob = ahead {
                 if let until = filter.query.until, dueJob.due > until { return (items, true) }
                 guard scanned < Self.scanLimit else { return (items, false) }
-                scanned += 1
+                if filter.app.admits(dueJob.name) { scanned += 1 }
                 ahead = order.next()
                 guard let found = try await self.row(dueJob, filter, tenant: tenant) else {
                     continue
@@ -120,7 +125,7 @@ struct NextRoutes: RouteGroup {
         tenant: String
     ) async throws(Problem) -> Row? {
         // Filter by name first, which needs no read.
-        guard filter.text.isIn(dueJob.name.utf8) else { return nil }
+        guard filter.app.admits(dueJob.name), filter.text.isIn(dueJob.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: dueJob.name)
         guard let record = try await master.replica.object(key),
             let job = ifValid({ try Editor.decode(record) }), filter.matches(job),

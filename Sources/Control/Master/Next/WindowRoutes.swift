@@ -11,7 +11,10 @@ struct WindowRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.windows, .role(.reader)) { request in
-            let all = try await operations.windows.list(in: request.tenant)
+            let all = try await operations.windows.list(
+                in: request.tenant,
+                within: request.call.filter
+            )
             let page = request.query.slice(of: all) {
                 "\($0.span.lowerBound.unixMilliseconds) \($0.id)"
             }

@@ -21,12 +21,14 @@ struct RunFinder {
     private(set) var job: ObjectRecord?
     private let master: MasterContext
     private let wantsLastLines: Bool
+    private let app: AppFilter
     private var filter: RunFilter
     /// The jobs that match the query's terms; `nil` if it has none.
     private var matching: Set<UID>?
 
     init(_ query: RunsQuery, _ call: Call, _ master: MasterContext) async throws(Problem) {
         self.master = master
+        app = call.filter
         wantsLastLines = query.wantsLastLines
         filter = try RunFilter(query.filter, in: call.listedTenant)
         filter.isForDisplay = true
@@ -34,8 +36,8 @@ struct RunFinder {
             job = try await master.jobOrTombstone(name, in: call.tenant)
             filter.job = job?.uid
         }
-        guard !query.terms.allSatisfy(\.isWhitespace) else { return }
-        let found = try await master.jobs(matching: query.terms, in: call.listedTenant)
+        guard !query.terms.allSatisfy(\.isWhitespace) || app.isLimited && job == nil else { return }
+        let found = try await master.jobs(matching: query.terms, in: call.listedTenant, within: app)
         matching = Set(found.map(\.uid).filter { [named = filter.job] in $0 == named ?? $0 })
     }
 
@@ -67,7 +69,9 @@ struct RunFinder {
         }
         found += try await runningTimers().filter { run in reached.map { run.id > $0 } ?? true }
         found.sort { $0.id > $1.id }
-        return (Array(found.prefix(limit)), found.count > limit ? found[limit - 1].id : reached)
+        // A job that was renamed into the app has runs from before that.
+        let shown = found.prefix(limit).filter { app.admits($0.name.name) }
+        return (shown, found.count > limit ? found[limit - 1].id : reached)
     }
 
     /// The open runs of timers, if the query asks for open runs; the store keeps them apart.

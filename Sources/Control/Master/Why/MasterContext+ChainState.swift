@@ -28,7 +28,7 @@ extension MasterContext {
         let steps = try await chainSteps(from: first)
         guard steps.count > 1 else { return nil }
         let now = clock.now
-        let visible = steps.filter { TokenScope.app(caller.app, mayAccess: $0.name) }
+        let visible = steps.filter { caller.filter.admits($0.name) }
         var chain = ChainState(cursor: cursor ?? first.record.createdAt)
         let isDue = timeline.next(after: chain.cursor) ?? .endOfTime <= now
         for var step in visible {

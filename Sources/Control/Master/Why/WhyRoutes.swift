@@ -330,7 +330,7 @@ struct WhyRoutes: RouteGroup {
     }
 
     func mayRead(_ job: ObjectRecord, as caller: Caller) -> Bool {
-        TokenScope.app(caller.app, mayAccess: job.key.name)
+        caller.filter.admits(job.key.name)
     }
 
     private func runs(

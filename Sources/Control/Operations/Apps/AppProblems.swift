@@ -175,18 +175,16 @@ package final class AppProblems: Catalogue {
         "The token of {caller} may not act as a worker for the app {app}.",
         hint: "rota token create NAME --role worker --app {app}"
     )
+    package let tokenForApp = ProblemType<String>(
+        "token-for-app",
+        .notAllowed,
+        "Your access is limited to the app {app}: it covers only the jobs {app}/… and their runs.",
+        hint: "Name one of the app's jobs, or ask an admin of the tenant"
+    )
     package let chainOutsideApp = PlainProblemType(
         "chain-beyond-app",
         .notAllowed,
         "This chain includes jobs that do not belong to this token's app."
-    )
-    package let tokenOnlyForApp = ProblemType<String>(
-        "token-only-for-app",
-        .notAllowed,
-        """
-        The token of {caller} is restricted to one app's jobs, so it may not change the tenant's \
-        settings.
-        """
     )
     package let mayNotNameSecret = Sentence<String>(
         "may-not-name-secret",

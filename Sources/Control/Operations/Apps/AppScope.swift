@@ -155,7 +155,7 @@ struct AppScope {
     }
 
     /// Whether `name` belongs to the app; names are lower case even if the app's name is not.
-    private func isOwn(_ name: String) -> Bool { TokenScope.app(app.lowercased(), mayAccess: name) }
+    private func isOwn(_ name: String) -> Bool { AppFilter(app.lowercased()).admits(name) }
 
     private static func changedMembers(from old: Value?, to new: Value) -> [String] {
         Set((old?.object ?? [:]).keys).union((new.object ?? [:]).keys)

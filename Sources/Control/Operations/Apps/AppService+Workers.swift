@@ -21,6 +21,7 @@ extension AppService {
         as caller: Caller
     ) async throws(Problem) -> [String] {
         try caller.require(isPaused ? .pauseJob : .resumeJob)
+        try caller.requireWholeTenant()
         var names: [String] = []
         while true {
             let batch = try await editor.retryingConflicts(.anything) {
@@ -72,6 +73,7 @@ extension AppService {
         as caller: Caller
     ) async throws(Problem) {
         try caller.require(.pauseJob)
+        try caller.requireWholeTenant()
         guard host.utf8.count <= 255, host == host.sanitized else {
             throw Problems.apps.workerNameInvalid()
         }

@@ -13,7 +13,7 @@ package struct Caller: Equatable, Sendable {
     package let role: Role
     /// The caller's role for resources that all tenants share, if any.
     package let clusterRole: Role?
-    /// The app to whose jobs the caller's token is restricted.
+    /// The app to whose jobs the caller is restricted.
     package var app: String?
     /// The name of the worker process that makes the request, if it has given one.
     package var process: String?
@@ -42,8 +42,16 @@ package struct Caller: Equatable, Sendable {
     /// The author in an object's history, which includes the process.
     var author: String { process.map { "\(name) (\($0.truncated(to: 100)))" } ?? name }
 
+    /// The part of the tenant that the caller sees.
+    package var filter: AppFilter { AppFilter(app) }
+
+    /// Whether the object `key` is in the caller's part of their tenant.
+    func sees(_ key: ObjectKey) -> Bool { key.tenant == tenant && filter.admits(key.name) }
+
     package func may(_ permission: Permission) -> Bool {
-        (permission.isClusterWide ? clusterRole : role).map { $0 >= permission.role } ?? false
+        guard app == nil || permission.isAboutJobs else { return false }
+        return (permission.isClusterWide ? clusterRole : role).map { $0 >= permission.role }
+            ?? false
     }
 
     /// Refuses a caller who may not take the runs of the app `name`.
@@ -68,8 +76,20 @@ package struct Caller: Equatable, Sendable {
     /// Refuses a caller who does not have `permission`.
     package func require(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
+        if !permission.isAboutJobs { try requireWholeTenant() }
         let ofCluster = permission.isClusterWide
         throw .roleRequired(permission.role, ofCluster: ofCluster, name, is: role, in: tenant)
+    }
+
+    /// Refuses a caller who is restricted to an app, for something that all apps share.
+    package func requireWholeTenant() throws(Problem) {
+        if let app { throw Problems.apps.tokenForApp(app) }
+    }
+
+    /// Refuses a caller who does not see the job `name`, whether or not it exists.
+    package func requireOwn(job name: String) throws(Problem) {
+        guard let app, !filter.admits(name) else { return }
+        throw Problems.apps.notOwnedByApp(ObjectKind.job.rawValue, name, app, app.lowercased())
     }
 
     /// The key of the job `name` in the caller's tenant.

@@ -49,6 +49,18 @@ package enum Permission: CaseIterable, Sendable {
         }
     }
 
+    /// Whether the permission is used on single jobs, so that a caller limited to an app keeps it.
+    var isAboutJobs: Bool {
+        switch self {
+        case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
+            .markRun, .approveRun, .changeTimers, .silenceIncidents, .editJob, .applyManifests:
+            true
+        case .sendMessage, .drainNode, .editCalendar, .backUpCluster, .restoreCluster, .holdCluster,
+            .editTenant, .governTenants, .manageUsers, .manageTokens, .governAccess, .readAudit:
+            false
+        }
+    }
+
     /// Whether the permission covers resources shared by all tenants, and so needs a cluster role.
     package var isClusterWide: Bool {
         switch self {

@@ -124,10 +124,19 @@ extension Editor {
         return try await reader.calendars(use)
     }
 
+    /// The objects that the caller of the present request sees; errors suggest no others.
+    @TaskLocal package static var suggestable = AppFilter.all
+
     /// The first names of a kind, used to suggest the intended one.
     func names(of kind: ObjectKind, tenant: String) async -> [String] {
         let records = await ifAvailable {
-            try await replica.page(of: kind, in: tenant, after: nil, limit: 1_000)
+            try await replica.page(
+                of: kind,
+                in: tenant,
+                within: Self.suggestable,
+                after: nil,
+                limit: 1_000
+            )
         }
         return (records ?? []).map(\.key.name)
     }

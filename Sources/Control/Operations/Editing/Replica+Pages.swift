@@ -11,29 +11,47 @@ extension Replica {
 
     /// The next objects of a kind in key order, from this member's replica.
     ///
-    /// A `nil` tenant selects all tenants.
+    /// A `nil` tenant selects all tenants, and cannot be combined with the filter of an app.
     package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String?,
+        within filter: AppFilter = .all,
         after: ObjectKey?,
         limit: Int
     ) async throws(Problem) -> [ObjectRecord] {
-        try await convertingErrors {
-            try await records(kind: kind, tenant: tenant, after: after, limit: limit)
+        guard let app = filter.app else {
+            return try await convertingErrors {
+                try await records(kind: kind, tenant: tenant, after: after, limit: limit)
+            }
         }
+        guard let tenant else { return [] }
+        // Names such as `APP-2` lie between `APP` and the names that begin with `APP/`.
+        let key = ObjectKey(tenant: tenant, kind: kind, name: app)
+        let first = after.map { $0 >= key } == true ? nil : try await object(key)
+        let start = ObjectKey(tenant: tenant, kind: kind, name: max(after?.name ?? "", app + "/"))
+        let rest = try await page(of: kind, in: tenant, after: start, limit: limit)
+        let found = (first.map { [$0] } ?? []) + rest
+        return Array(found.filter { !$0.isDeleted && filter.admits($0.key.name) }.prefix(limit))
     }
 
     /// One page of a tenant's objects of a kind, starting after the name in `cursor`.
     package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String,
+        within filter: AppFilter = .all,
         behind cursor: String?,
         limit: Int
     ) async throws(Problem) -> ListPage<ObjectRecord> {
         var found = ListPage<ObjectRecord>(limit: limit)
         var after = cursor.map { ObjectKey(tenant: tenant, kind: kind, name: $0) }
         repeat {
-            let records = try await page(of: kind, in: tenant, after: after, limit: limit + 1)
+            let records = try await page(
+                of: kind,
+                in: tenant,
+                within: filter,
+                after: after,
+                limit: limit + 1
+            )
             for record in records {
                 guard found.add(record, bytes: record.body.count, cursor: record.key.name) else {
                     return found

@@ -33,15 +33,10 @@ struct SettingsChange {
             return ManifestStep(tenant: stored.name, action, diff: diff, warning: warning)
         }
         guard wanted != stored.spec else { return step(.unchanged) }
-        guard manifest.name != nil || caller.maySetTenant else {
+        guard manifest.name != nil || caller.may(.editTenant) else {
             return step(.unchanged, warning: Reasons.warnings.tenantSettingsKept())
         }
         new = wanted
         return step(stored.exists ? .update : .create)
     }
-}
-
-extension Caller {
-    /// Whether the caller may change the tenant's settings; a token limited to an app may not.
-    var maySetTenant: Bool { may(.editTenant) && app == nil }
 }

@@ -18,6 +18,8 @@ package struct MessageService: OperationService {
     /// Brings the local replica up to date, and returns the tenant's channels, templates and
     /// policies.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
+        // They have the addresses of everybody in the tenant.
+        try caller.requireWholeTenant()
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
     }
@@ -133,7 +135,9 @@ package struct MessageService: OperationService {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
         let open = try await seen + messageLog.incidents(in: caller.tenant)
-        guard let topic = open.first(where: { $0.id == id })?.topic else {
+        guard let topic = open.first(where: { $0.id == id })?.topic,
+            caller.app == nil || topic.job.map(caller.sees) == true
+        else {
             throw Problems.messages.noOpenIncident(id.shownAsID)
         }
         let removals = topic.refusalRemovals + DroppedWork.removals(for: topic)
@@ -152,6 +156,7 @@ package struct MessageService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
+        try caller.requireWholeTenant()
         try await editor.tenancy.requireTenant(of: caller)
         var silence = Silence(subject: subject)
         guard subject.utf8.count <= 1_000, !silence.selector.included.isEmpty else {
@@ -194,6 +199,7 @@ package struct MessageService: OperationService {
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
+        try caller.requireWholeTenant()
         let all = try await messageLog.silences(at: clock.now)
         guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
             throw .noSuch("silence", id.shownAsID)

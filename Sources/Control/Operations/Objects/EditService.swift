@@ -35,6 +35,8 @@ package struct EditService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> ObjectUpdate {
         let (name, pauses) = (item.name, PauseService(editor: editor))
+        if item.kind.known != .job { try caller.requireWholeTenant() }
+        try caller.requireOwn(job: name)
         let expectation = item.version.map { ObjectExpectation.versions([Version($0)]) } ?? .present
         switch (item.kind.known, item.patch, item.deletes, item.pause, item.resume) {
         case (.job, let patch?, false, nil, nil):

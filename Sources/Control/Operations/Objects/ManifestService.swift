@@ -45,12 +45,19 @@ package struct ManifestService: OperationService {
     ) async throws(Problem) -> AppliedManifests {
         try caller.require(.applyManifests)
         guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
+        for manifest in manifests where caller.app != nil {
+            guard Manifest.Subject(of: manifest) == .object(.job) else {
+                try caller.requireWholeTenant()
+                continue
+            }
+            try caller.requireOwn(job: manifest[.name]?.string ?? "")
+        }
         func attempt() async throws(Problem) -> AppliedManifests {
             let moment = await clock.timestamp()
             let stored = try await ledger.tenant(caller.tenant)
             var reader = ManifestReader(editor, for: caller, in: stored, marking, moment: moment)
             var steps = try await reader.steps(of: manifests)
-            steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
+            steps += try await prune(pruned, as: caller, marking, keeping: steps)
             try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
             try await describePolicies(in: &steps, tenant: caller.tenant)
             try await renames.completeRenames(in: &steps, as: caller)
@@ -77,9 +84,6 @@ package struct ManifestService: OperationService {
         var writes: [LedgerWrite] = []
         if !settings.isEmpty {
             try caller.require(.editTenant)
-            guard caller.maySetTenant else {
-                throw Problems.apps.tokenOnlyForApp(caller.name)
-            }
             writes = try tenants.writes(replacing: settings.stored, by: settings.new, as: caller)
             // Register the tenant here, unless `editor.change` will because it gets a new object.
             let names = Set([caller.tenant]).subtracting(edits.growingTenants)
@@ -145,7 +149,7 @@ package struct ManifestService: OperationService {
     /// Plans the deletion of the objects of `kinds` that `kept` does not name, dependents first.
     private func prune(
         _ kinds: Set<ManifestKind>,
-        in tenant: String,
+        as caller: Caller,
         _ marking: SetAssignment,
         keeping kept: [ManifestStep]
     ) async throws(Problem) -> [ManifestStep] {
@@ -161,8 +165,9 @@ package struct ManifestService: OperationService {
         let timers = kinds.contains(.job) ? try await editor.timerSummary().jobs : [:]
         var steps: [ManifestStep] = []
         for kind in ManifestKind.allCases.reversed() where kinds.contains(kind) {
-            try await editor.replica.forEach(kind.objectKind, in: tenant) { record in
+            try await editor.replica.forEach(kind.objectKind, in: caller.tenant) { record in
                 guard names[.object(kind)]?.contains(record.key.name) != true,
+                    caller.filter.admits(record.key.name),
                     marking.prunes(objectIn: ObjectDocument.applySet(of: record.body))
                 else { return }
                 var step = ManifestStep(kind, record.key.name, .delete)

@@ -21,7 +21,8 @@ extension BackfillService {
         if let job { _ = try await editor.record(caller.job(job)) }
         let all = try await withStore { try await $0.backfills(in: caller.tenant) }
         var found: [BackfillProgress] = []
-        for record in all where record.name.name == job ?? record.name.name {
+        for record in all
+        where record.name.name == job ?? record.name.name && caller.sees(record.name) {
             guard found.count < limit else { return (found, true) }
             if let progress = try await progress(of: record) { found.append(progress) }
         }
@@ -34,6 +35,7 @@ extension BackfillService {
     package func backfill(_ id: String, as caller: Caller) async throws(Problem) -> BackfillProgress
     {
         guard let record = try await backfillRecord(id, in: caller.tenant),
+            caller.sees(record.name),
             let progress = try await progress(of: record)
         else { throw .noSuch("backfill", id.shownAsID) }
         return progress

@@ -90,6 +90,7 @@ package struct BackfillService: OperationService {
         if hasStarts { await fleet.announceStarts() }
         let followers = try await chain(of: record).dropFirst()
         let paused = followers.filter { $0.job?.isPaused(at: clock.now) == true }
+            .filter { caller.filter.admits($0.name) }
         return Backfill(
             job: record.key,
             items: zip(times, verdicts).map { .init(scheduledTime: $0, verdict: $1) },

@@ -110,7 +110,7 @@ extension RunService {
     /// All jobs that `after` connects to `name`; throws unless the caller may access each of them.
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
-        guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
+        guard graph.order.allSatisfy({ caller.filter.admits($0) }) else {
             throw Problems.apps.chainOutsideApp()
         }
         return graph

@@ -80,7 +80,7 @@ extension RunService {
     /// The run called `id`, unless it is another tenant's.
     package func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
         guard let run = try await editor.tenancy.run(id, of: caller.tenant),
-            TokenScope.app(caller.app, mayAccess: run.name.name)
+            caller.filter.admits(run.name.name)
         else { throw .noSuchRun(id) }
         return run
     }

@@ -89,7 +89,7 @@ package struct RunService: OperationService {
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
                 let isOwn = caller.role == .worker && job.spec.task.app == caller.app
-                guard isOwn || TokenScope.app(caller.app, mayAccess: name) else {
+                guard isOwn || caller.filter.admits(name) else {
                     throw Problems.apps.chainOutsideApp()
                 }
                 guard let advice = declared.advice(on: value) else { continue }
@@ -163,7 +163,7 @@ package struct RunService: OperationService {
             let filter = TriggerFilter.id(TriggerID(number))
             found = try await withStore { try await $0.waitingTriggers(filter, limit: 1) }.triggers
         }
-        let cancelled = try await cancel(found.filter { $0.name.tenant == caller.tenant }, caller)
+        let cancelled = try await cancel(found.filter { caller.sees($0.name) }, caller)
         guard !cancelled.isEmpty else {
             throw Problems.starts.noSuchStart(id.sanitized, caller.tenant)
         }

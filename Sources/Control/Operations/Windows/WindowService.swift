@@ -15,9 +15,12 @@ package struct WindowService: OperationService {
     var pauses: PauseService { PauseService(editor: editor) }
     var runs: RunService { RunService(editor: editor) }
 
-    /// The windows of `tenant` that are not over, earliest first.
-    package func list(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
-        try await editor.windows(in: tenant)
+    /// The windows of `tenant` that are not over and select only jobs in `filter`, earliest first.
+    package func list(
+        in tenant: String,
+        within filter: AppFilter = .all
+    ) async throws(Problem) -> [MaintenanceWindow] {
+        try await editor.windows(in: tenant).filter { filter.covers($0.selector) }
     }
 
     /// Plans a window's pauses and silences in one commit; a repeated request returns the same
@@ -32,6 +35,7 @@ package struct WindowService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WindowView {
         try caller.require(.pauseJob)
+        try caller.requireWholeTenant()
         if request.catchesUp { try caller.require(.backfillJob) }
         if request.silencesAlerts { try caller.require(.silenceIncidents) }
         var window = MaintenanceWindow()
@@ -64,6 +68,7 @@ package struct WindowService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> WindowView {
         try caller.require(.resumeJob)
+        try caller.requireWholeTenant()
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
             throw .noSuch("window", id.shownAsID)
         }

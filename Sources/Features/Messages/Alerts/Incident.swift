@@ -146,6 +146,15 @@ package struct Incident: Equatable, Sendable {
         )
     }
 
+    /// A copy for display that names no policy or recipient, with `change` applied to its reason.
+    package func withoutRecipients(mappingTexts change: (String) -> String) -> Self {
+        var copy = self
+        (copy.listeners, copy.pendingListeners, copy.progress) = ([], [], [:])
+        copy.facts = facts.mapValues(change)
+        copy.codedReason = codedReason.map { _ in reason.mappingTexts(change).asValue }
+        return copy
+    }
+
     /// Creates an unstored incident detected by a master; `detail` identifies it within `topic`.
     package init(seen topic: Topic, detail: String?, since: Instant, reason: String) {
         self.init(topic, since: since, reason: reason)
