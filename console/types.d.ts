@@ -14,6 +14,8 @@ declare namespace API {
     scope?: JoinScope;
     /** Whether the store also holds the logs. */
     logs_in_store?: boolean;
+    /** Whether the host is to serve only the tenants that are set up on it. */
+    isolate_tenants?: boolean;
     /** The masters' addresses. */
     masters?: Array<string>;
   }
@@ -433,9 +435,11 @@ declare namespace API {
     role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** The role in each tenant. */
     roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup'>;
+    /** For each tenant in which a user's role is limited to an app, that app. */
+    apps?: Record<string, string>;
     /** The cluster-wide role, which also applies in every tenant. */
     cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
-    /** For a token: the application that it is limited to. */
+    /** The app that the caller is limited to in that tenant. */
     app: string | null;
     /** For a token: when it expires. */
     expires: string | null;
@@ -1193,6 +1197,20 @@ declare namespace API {
     b?: string;
     /** True if the line did not end with a newline. */
     open?: boolean;
+  }
+  interface Login {
+    /** The code that the user approves; it works once. */
+    code: string;
+    /** Proves who has begun the login; show it to nobody. */
+    secret: string;
+    /** The page on which a user approves it. */
+    link: string;
+    /** When the code expires. */
+    expires: string;
+  }
+  interface LoginState {
+    /** The personal token; null until it is approved. */
+    token: string | null;
   }
   interface Manifest {
     /** The kind of object; `job` by default. */
@@ -2026,8 +2044,14 @@ declare namespace API {
     expires: string;
     /** The address from which the user signed in. */
     address: string;
-    /** The browser's self-reported name. */
+    /** The browser's self-reported name, or the token's name. */
     browser: string;
+    /** True for a personal token. */
+    personal_token?: boolean;
+    /** The highest role that a personal token has. */
+    role?: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup';
+    /** A personal token, only when it is created. */
+    token?: string;
   }
   interface SessionPage {
     /** The items on this page. */
@@ -2386,16 +2410,20 @@ declare namespace API {
     zone: string | null;
     /** The role in each tenant. */
     roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup'>;
+    /** For each tenant in which a user's role is limited to an app, that app. */
+    apps?: Record<string, string>;
     /** The cluster-wide role, which also applies in every tenant. */
     cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup' | null;
     /** The user's identity at the single sign-on provider. */
     subject: string | null;
     /** A new single-use sign-in link. */
     link?: string;
-    /** The user's open sessions; omitted in lists. */
+    /** The user's sessions and personal tokens; omitted in lists. */
     sessions?: Array<Session>;
-    /** The credentials (`password`, `link`, `sessions`) that were revoked when the user gained permissions, in case someone less privileged had set them up. */
+    /** The credentials (`password`, `link`, `sessions`, `tokens`) that the change has revoked, since a tenant's admin may have set them up. */
     ended?: Array<string>;
+    /** After a role was lowered: the tokens of services that the user created, and now could not, whether revoked or not. */
+    tokens?: Array<Token>;
     /** True if the request changed nothing. */
     unchanged?: boolean;
   }

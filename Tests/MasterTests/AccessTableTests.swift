@@ -33,6 +33,32 @@ struct `Every route` {
                 tokens.append(("\(role.word) of \(tenant)", made.document.text("token")))
             }
         }
+        for (name, change): (String, Value) in [
+            ("admin", [:]), ("admin-made-reader", ["role": "reader"]),
+            ("admin-removed", ["role": .null]),
+            ("admin-limited-to-an-app", ["app": "shop"]),
+        ] {
+            let browser = try await Browser(
+                yard,
+                as: ["name": .string(name), "role": "admin"],
+                in: "acme"
+            )
+            tokens.append(("personal token of \(name)", try await browser.personalToken()))
+            #expect(
+                try await yard.ask("PATCH", "/v1/users/\(name)?tenant=acme", change).status == 200
+            )
+        }
+        for role in ["worker", "operator"] {
+            let wanted: Value = [
+                "name": "li", "tenant": "acme", "role": .string(role), "app": "acme",
+            ]
+            tokens.append(
+                (
+                    "\(role) of the app acme",
+                    try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
+                )
+            )
+        }
         var table = "The columns: \(tokens.map(\.0).joined(separator: ", ")).\n\n"
         for (method, pattern) in try await routes(yard) {
             // Whoever gets in is refused for the unknown parameter, so that nothing is changed.
@@ -47,6 +73,42 @@ struct `Every route` {
         try await yard.end()
     }
 
+    @Test func `that changes what all apps share refuses the admin of one app`() async throws {
+        let yard = try await ClusterYard()
+        let wanted: Value = ["name": "a", "role": "admin", "tenant": "*", "app": "shop"]
+        let token = try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
+        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
+        // The app's admin sees these objects, which are named like the app.
+        let items: Value = [
+            ["kind": "pool", "name": "shop", "spec": ["limit": 1]],
+            ["kind": "channel", "name": "shop", "spec": ["type": "sendmail", "to": "ada"]],
+            ["kind": "template", "name": "shop", "spec": ["text": "x"]],
+            ["kind": "policy", "name": "shop", "spec": ["when": "lost", "channel": "shop"]],
+        ]
+        #expect(try await yard.ask("POST", "/v1/apply", ["items": items]).status == 200)
+        var admitted: [String] = []
+        for (method, pattern) in try await routes(yard) where method != "GET" {
+            let operation = paths?[pattern]?[method.lowercased()]
+            let body = operation?["requestBody"]?["content"]?["application/json"]
+            let path = pattern.replacing("{tenant}", with: "default").replacing(
+                /\{\w+\}/,
+                with: "shop"
+            )
+            let example = body?["example"] ?? body?["schema"]?["examples"]?.array?.first
+            let isOwn = ["/v1/jobs/", "/v1/runs/", "/v1/sessions", "/v1/whoami"].contains(
+                where: pattern.hasPrefix
+            )
+            guard !isOwn, try await yard.send(method, path, example, token: "none").status == 401
+            else { continue }
+            let headers = pattern.contains("{name}") ? ["If-Match": "*"] : [:]
+            let status = try await yard.send(method, path, example, headers: headers, token: token)
+                .status
+            if ![401, 403].contains(status) { admitted.append("\(status) \(method) \(pattern)") }
+        }
+        try expectGolden(admitted.joined(separator: "\n") + "\n", named: "app-changes.txt")
+        try await yard.end()
+    }
+
     @Test func `but the backup refuses a backup token`() async throws {
         let yard = try await ClusterYard()
         let wanted: Value = ["name": "nightly", "role": "backup", "tenant": "*"]
@@ -56,7 +118,8 @@ struct `Every route` {
             let path = pattern.replacing(/\{\w+\}/, with: "acme")
             let status = try await yard.send(method, path, token: token).status
             // Open routes treat it like any stranger.
-            guard status != 403, try await yard.send(method, path, token: "none").status == 401
+            guard ![401, 403].contains(status),
+                try await yard.send(method, path, token: "none").status == 401
             else { continue }
             admitted.append("\(status) \(method) \(pattern)")
         }
@@ -146,8 +209,9 @@ struct `Every route` {
                     headers: headers,
                     token: token
                 )
+                let readsOwnTenant = token == app && noun == "tenants" && method == "GET"
                 #expect(
-                    path == pattern
+                    path == pattern || readsOwnTenant
                         ? !answer.text.contains("hidden") : refusals.contains(answer.status),
                     "\(method) \(path): \(answer.text)"
                 )

@@ -117,7 +117,7 @@ import Vocabulary
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
             let parts = desk.yard.master.context
             let cut = SharedPauses(
-                of: try await parts.jobs(in: "default"),
+                of: try await parts.jobs(in: "default", within: .all),
                 at: parts.clock.now,
                 nameLimit: 3
             )

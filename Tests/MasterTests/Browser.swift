@@ -42,6 +42,11 @@ final class Browser {
         )
     }
 
+    /// A personal token of the user who is signed in.
+    func personalToken() async throws -> String {
+        try await send("POST", "/v1/whoami/tokens", [:]).document.text("token")
+    }
+
     func signIn(_ name: String, _ password: String = password) async throws -> HTTPClientResponse {
         try await submit("/sign-in", ["name": name, "password": password])
     }
@@ -54,7 +59,7 @@ final class Browser {
         try await send(method, path, body.map { JSON.bytes($0) } ?? [], type: "application/json")
     }
 
-    private func submit(
+    func submit(
         _ path: String,
         _ fields: [String: String]
     ) async throws -> HTTPClientResponse {

@@ -68,8 +68,12 @@ final class FakeProvider: Sendable {
 
     /// Takes `browser` to the provider and back as somebody with `claims`; answers the last page.
     @discardableResult
-    func signIn(_ browser: Browser, _ claims: [String: Value]) async throws -> HTTPClientResponse {
-        let location = try #require(try await browser.send("GET", "/sso").header("location"))
+    func signIn(
+        _ browser: Browser,
+        _ claims: [String: Value],
+        from path: String = "/sso"
+    ) async throws -> HTTPClientResponse {
+        let location = try #require(try await browser.send("GET", path).header("location"))
         let query = URLComponents(string: location)?.queryItems ?? []
         let standard: Value = [
             "iss": .string(issuer), "aud": "rota", "exp": .number(4e9 + 0.5), "sub": "7",

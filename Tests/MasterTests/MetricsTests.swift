@@ -199,7 +199,7 @@ struct `A scrape` {
         let yard = try await ClusterYard()
         for number in 10..<30 { try await yard.make("j\(number)", tenant: "big") }
         try await yard.make("only", tenant: "small")
-        let all = try await yard.master.context.jobs(in: nil)
+        let all = try await yard.master.context.jobs(in: nil, within: .all)
         for seed in 0..<UInt64(20) {
             var (sample, chance) = (JobSample(limit: 4), SeededGenerator(seed: seed))
             for job in all.shuffled(using: &chance) { sample.add(job) }

@@ -58,7 +58,7 @@ import Vocabulary
 
     @Test func `keep a former name from other apps for as long as it forwards`() async throws {
         try await declare(["pay": ["timers": [:]]])
-        try await declare(["settle": ["timers": [:]]], build: 1, formerly: ["settle": "pay"])
+        try await declare(["settle": ["timers": [:]]], build: 1, formerly: ["settle": ["pay"]])
         func take(_ item: Value) async throws -> Bool {
             _ = try? await shop.operations.apps.declare(
                 [item],
@@ -72,9 +72,9 @@ import Vocabulary
         #expect(try await !take(["name": "pay", "spec": ["timers": [:]]]))
         _ = try await take(["name": "wages", "spec": ["timers": [:]]])
         #expect(try await job("wages").job.spec.task.app == "payroll")
-        #expect(try await !take(["name": "pay", "formerly": "wages", "spec": ["timers": [:]]]))
+        #expect(try await !take(["name": "pay", "formerly": ["wages"], "spec": ["timers": [:]]]))
         _ = try await shop.operations.jobs.remove("settle", expecting: .anything, as: .editor)
-        #expect(try await take(["name": "pay", "formerly": "wages", "spec": ["timers": [:]]]))
+        #expect(try await take(["name": "pay", "formerly": ["wages"], "spec": ["timers": [:]]]))
     }
 
     @Test(arguments: 0..<5 as Range<UInt64>)

@@ -93,7 +93,7 @@ private struct Furnisher {
             .auditCounter,
             .totalsMark, .peerList, .notifier, .request, .expiry, .userTurn, .acceptance,
             .failedChecks,
-            .nodeProfile, .joinToken, .payloadDefault, .tenantIsolation:
+            .nodeProfile, .joinToken, .payloadDefault, .tenantIsolation, .pendingLogin:
             #expect(kind.owner == .cluster)
         }
     }

@@ -18,10 +18,17 @@ export const tenant = () => place.query.get('tenant') ?? place.me.tenant;
  * @param {Role} needed
  */
 const suffices = (held, needed) => held !== null && ROLES.indexOf(held) >= ROLES.indexOf(needed);
+/** The app to which the reader is limited in this tenant, if any. */
+export const ownApp = () => (place.me.kind === 'user' ? place.me.apps?.[tenant()] : place.me.app);
 /** @param {Role} role */
-export const mayOnCluster = role => suffices(place.me.cluster_role, role);
+export const may = role => suffices(place.me.cluster_role, role) || suffices(place.me.roles[tenant()], role);
+/**
+ * For what all apps of the tenant share.
+ * @param {Role} role
+ */
+export const mayOnTenant = role => !ownApp() && may(role);
 /** @param {Role} role */
-export const may = role => mayOnCluster(role) || suffices(place.me.roles[tenant()], role);
+export const mayOnCluster = role => !ownApp() && suffices(place.me.cluster_role, role);
 
 /**
  * A query string with its `?`, omitting empty values.

@@ -3,6 +3,7 @@
 import { get, path, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
+import { ownApp } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { audienceLine } from '../parts/audience.js';
 import { field, link, refusal, select } from '../parts/elements.js';
@@ -17,7 +18,8 @@ import { notify } from '../parts/overlays.js';
  */
 export function audienceOf(draft, change) {
   /** @type {Live<API.Audience>} */
-  const audience = new Live(() => {
+  const audience = new Live(async () => {
+    if (ownApp()) return { items: [] };
     const { owner, labels } = draft.spec;
     const query = { draft: 1, owner, labels: labels && [labels].flat().join(',') };
     return get(path`jobs/${draft.name || 'unnamed'}/audience`, query);
@@ -27,6 +29,7 @@ export function audienceOf(draft, change) {
   const label = t`Who is alerted`;
   const line = (/** @type {Child[]} */ ...content) => h('.field', h('span', label), h('div', content));
   const draw = () => {
+    if (ownApp()) return null;
     const problem = audience.problem ?? channels.problem;
     if (problem) return line(refusal(problem));
     if (!audience.value || !channels.value) return line('…');

@@ -46,7 +46,7 @@ export default {
   'shell.leftovers': { form: "text", words: ["end","wait","leave"], isChoice: true, standard: "end", help: "What happens to processes that outlive the command. They are killed (`end`), waited for (`wait`), or left running (`leave`). Without this field, killing any opens an incident." },
   'shell.skip': { form: "numbers", example: [3], help: "The exit codes that mean there was nothing to do." },
   'http': { form: "group", isTask: true, help: "Sends one HTTP request." },
-  'http.url': { form: "text", example: "https://billing.example/v1/close/{{instant}}", help: "The URL to request. After the host it is a template, which cannot use secrets." },
+  'http.url': { form: "text", example: "https://billing.example/v1/close/{{instant}}", help: "The URL to request. After the host it is a template. It can also begin with, or be, a `{{secret.NAME}}` that holds a URL." },
   'http.method': { form: "text", words: ["GET","HEAD","POST","PUT","PATCH","DELETE","OPTIONS"], isChoice: true, standard: "GET", help: "The request's method." },
   'http.headers': { form: "map", example: {"X-Source":"rota"}, help: "The request's headers; their values are templates." },
   'http.body': { form: "code", example: "{\"run\": \"{{run}}\"}", help: "The request's body, a template." },

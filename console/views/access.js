@@ -72,6 +72,17 @@ const listing = (title, lines) =>
   ];
 
 /**
+ * @param {string} name
+ * @param {Mapping[]} tokens
+ * @param {unknown} areRevoked
+ */
+const createdTokens = (name, tokens, areRevoked) =>
+  listing(
+    areRevoked ? t`These tokens created by ${name} were revoked:` : t`These tokens created by ${name} are still valid:`,
+    tokens.map(token => `${token.name} · ${token.id} · ${rightText(token.role, token.tenant)}`),
+  );
+
+/**
  * @param {Mapping} user
  * @param {string} route
  */
@@ -91,15 +102,7 @@ function removeUser({ name, roles, cluster_role }, route) {
     async ({ revoke }) => {
       /** @type {{ tokens: Mapping[] }} */
       const { tokens } = await send('DELETE', route, undefined, { query: revoke ? { revoke_tokens: 1 } : {} });
-      if (!tokens?.length) return;
-      ask(t`Deleted ${name}`, () =>
-        listing(
-          revoke
-            ? t`These tokens created by ${name} were revoked:`
-            : t`These tokens created by ${name} are still valid:`,
-          tokens.map(token => `${token.name} · ${token.id} · ${rightText(token.role, token.tenant)}`),
-        ),
-      );
+      if (tokens?.length) ask(t`Deleted ${name}`, () => createdTokens(name, tokens, revoke));
     },
   );
 }
@@ -107,6 +110,7 @@ function removeUser({ name, roles, cluster_role }, route) {
 /** @param {Mapping} [user] */
 const roleFields = user => [
   roleField(t`Role in ${tenant()}`, 'role', user ? user.roles[tenant()] : 'reader'),
+  input(t`Only for this app (optional)`, 'app', { value: user?.apps?.[tenant()] ?? '' }),
   mayOnCluster('admin') && roleField(t`Cluster role`, 'cluster_role', user?.cluster_role),
   h(
     'small',
@@ -114,12 +118,20 @@ const roleFields = user => [
   ),
 ];
 
+/**
+ * Masters of earlier releases refuse `app`, so it is sent only if there is or was one.
+ * @param {Record<string, string>} values
+ * @param {Mapping} [user]
+ */
+const roleChange = ({ app, ...values }, user) =>
+  withNulls(app || user?.apps?.[tenant()] ? { ...values, app: values.role && app } : values);
+
 const invite = () =>
   ask(
     t`Invite a user`,
     () => [input(t`Name`, 'name', { required: true }), input(t`Email`, 'mail', { type: 'email' }), roleFields()],
     t`Invite`,
-    async values => reveal(t`Send this link to ${values.name}`, (await send('POST', 'users', withNulls(values))).link),
+    async values => reveal(t`Send this link to ${values.name}`, (await send('POST', 'users', roleChange(values))).link),
   );
 
 /** @param {Mapping} user */
@@ -129,6 +141,7 @@ function editUser(user) {
     t`Edit ${user.name}`,
     () => [
       roleFields(user),
+      checkbox(t`Also revoke tokens created by this user`, { name: 'revoke', value: '1' }),
       h(
         '.row',
         button(t`New sign-in link`, async () =>
@@ -139,9 +152,12 @@ function editUser(user) {
       ),
     ],
     t`Save`,
-    async values => {
-      const { link } = await send('PATCH', route, withNulls(values));
-      if (link) return reveal(t`This role change requires a new password. Send this link to ${user.name}`, link);
+    async ({ revoke, ...values }) => {
+      const query = revoke ? { revoke_tokens: 1 } : {};
+      const { link, tokens = [] } = await send('PATCH', route, roleChange(values, user), { query });
+      const note = createdTokens(user.name, tokens, revoke);
+      if (link) reveal(t`This role change requires a new password. Send this link to ${user.name}`, link, note);
+      else if (note) ask(user.name, () => note);
     },
   );
 }
@@ -172,7 +188,7 @@ export function access() {
           ? empty(t`Nothing to show.`)
           : table(items, [
               [t`Name`, user => [h('b', user.name), h('small', user.mail)]],
-              [t`Role in ${tenant()}`, user => roleText(user.roles[tenant()])],
+              [t`Role in ${tenant()}`, user => [roleText(user.roles[tenant()]), h('small', user.apps?.[tenant()])]],
               [t`Cluster role`, user => roleText(user.cluster_role), '.wide'],
               ['', user => button(t`Edit`, () => editUser(user)), '.tight'],
             ]),

@@ -76,7 +76,7 @@ export function account() {
       t`Sessions`,
       loaded(sessions, ({ items }) =>
         table(items, [
-          [t`From`, session => [session.address, h('small', session.browser)]],
+          [t`From`, session => [session.address, h('small', session.personal_token && `${t`Token`} · `, session.browser)]],
           [t`Started`, session => distance(session.created), '.wide'],
           [
             '',

@@ -3,7 +3,7 @@
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { choice, go, may } from '../core/place.js';
+import { choice, go, mayOnTenant } from '../core/place.js';
 import { language, t } from '../core/texts.js';
 import { DAY, iso, now, wall } from '../core/time.js';
 import { controls, specFacts } from '../editor/form.js';
@@ -53,7 +53,7 @@ const add = () =>
 export function calendars() {
   const list = new Live(() => getAll('calendars'), ['calendar']);
   return () => [
-    heading(t`Calendars`, may('editor') && button(t`New calendar`, add, '.primary')),
+    heading(t`Calendars`, mayOnTenant('editor') && button(t`New calendar`, add, '.primary')),
     h(
       '.card',
       loaded(list, items =>
@@ -157,7 +157,7 @@ export function calendar(name) {
   return () => [
     heading(
       name,
-      may('editor') &&
+      mayOnTenant('editor') &&
         saved.value && [
           button(t`Add holidays`, () => addHolidays((draft ?? saved.value).spec, change)),
           draft
@@ -186,7 +186,7 @@ export function calendar(name) {
           ),
           card(
             t`Definition`,
-            may('editor') ? controls(fields(), draft?.spec ?? spec, change, days.problem) : specFacts(fields(), spec),
+            mayOnTenant('editor') ? controls(fields(), draft?.spec ?? spec, change, days.problem) : specFacts(fields(), spec),
           ),
         ),
       ),

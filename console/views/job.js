@@ -5,7 +5,7 @@ import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
-import { address, choice, go, may, place } from '../core/place.js';
+import { address, choice, go, may, ownApp, place } from '../core/place.js';
 import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { needsSeconds, now, timeText } from '../core/time.js';
@@ -323,7 +323,7 @@ export function job(name) {
   /** @type {Live<API.Instants>} */
   const next = new Live(() => get(`${route}/next`, { n: 5 }), ['job', 'run', 'skip']);
   const chain = new Live(() => loadChain(name), ['job', 'run', 'skip'], 10_000);
-  const audience = new Live(() => get(`${route}/audience`), ['job']);
+  const audience = new Live(async () => (ownApp() ? undefined : get(`${route}/audience`)), ['job']);
   const backfills = new Live(() => get('backfills', { job: name, limit: 3 }), [], 5000);
   /** @type {Live<Mapping[]>} */
   const versions = new Live(

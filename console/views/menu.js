@@ -1,6 +1,6 @@
 // Every view by its address, and where the menu has it. A view's scripts load when it is first opened.
 
-import { may, mayOnCluster } from '../core/place.js';
+import { may, mayOnCluster, mayOnTenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { overview } from './overview.js';
 
@@ -13,9 +13,10 @@ import { overview } from './overview.js';
  * @property {() => boolean} [needs] Whether the reader's role allows it.
  */
 
-const isOperator = () => may('operator');
+const seesTenant = () => mayOnTenant('reader');
+const isOperator = () => mayOnTenant('operator');
 const isEditor = () => may('editor');
-const isAdmin = () => may('admin');
+const isAdmin = () => mayOnTenant('admin');
 
 /** @type {Record<string, Entry>} */
 const entries = {
@@ -51,6 +52,7 @@ const entries = {
     load: async () => (await import('./messages.js')).messageLog,
     section: () => t`Alerts`,
     tab: () => t`Messages`,
+    needs: seesTenant,
   },
   message: { load: async () => (await import('./messages.js')).message, under: 'alerts' },
   policies: { load: async () => (await import('./policies.js')).policies, under: 'alerts', tab: () => t`Policies` },
@@ -95,8 +97,9 @@ const entries = {
 
 export const VIEWS = new Map(Object.entries(entries));
 
-/** Those that the reader's role allows. */
-export const allowedViews = () => [...VIEWS].filter(([, entry]) => entry.needs?.() ?? true);
+/** Those that the reader's role allows, along with the views that lead to them. */
+export const allowedViews = () =>
+  [...VIEWS].filter(([name]) => trail(name).every(step => VIEWS.get(step)?.needs?.() ?? true));
 
 /**
  * The views that lead to `name`, from itself up to its section.

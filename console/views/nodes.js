@@ -1,6 +1,6 @@
 // Member status, connectivity and draining.
 
-import { getAll, path, send } from '../core/api.js';
+import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
@@ -40,18 +40,30 @@ const drain = node =>
     ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}),
   );
 
-/** @param {Member} member */
-function standing({ state, draining, deadline, open_runs, troubles, troubles_coded }) {
+/** The doctor's findings that tasks can reach another tenant's secrets, or the cluster's key. */
+const SHARING = ['check-tenants-share-user', 'check-tenants-share-secrets', 'check-tasks-read-key'];
+
+/**
+ * @param {Member} member
+ * @param {API.Finding[]} findings
+ */
+function standing({ name, state, draining, deadline, open_runs, troubles, troubles_coded }, findings) {
   const [shape, word] = state === 'alive' && draining ? ['paused', open_runs ? t`Draining` : t`Drained`] : look(state);
   return [
     h('.line', icon(shape), word),
     deadline && open_runs > 0 && h('small', t`Remaining runs will be killed at ${timeText(deadline)}`),
     (troubles_coded ?? troubles).map(trouble => h('small.bad', sentence(trouble))),
+    findings
+      .filter(({ member, detail_coded }) => member === name && SHARING.includes(detail_coded?.code ?? ''))
+      .map(({ detail_coded }) => h('small.line', icon('warning', t`Warning`), link(sentence(detail_coded), 'checks'))),
   ];
 }
 
-/** @param {Member[]} members */
-const memberTable = members =>
+/**
+ * @param {Member[]} members
+ * @param {API.Finding[]} findings
+ */
+const memberTable = (members, findings) =>
   table(members, [
     [
       t`Name`,
@@ -63,7 +75,7 @@ const memberTable = members =>
         h('small', address),
       ],
     ],
-    [t`State`, standing],
+    [t`State`, member => standing(member, findings)],
     [
       t`Runs`,
       ({ name, load, open_runs }) =>
@@ -134,9 +146,14 @@ export function nodes() {
   // Unlike `nodes`, these work while the store is unavailable. A 0.2.0 master rejects a limit for them.
   const members = new Live(() => getAll('cluster/members', { limit: '' }), ['node', 'run'], 5000);
   const views = new Live(() => getAll('cluster/views', { limit: '' }), [], 5000);
+  /** @type {Live<API.FindingPage | undefined>} */
+  const checks = new Live(async () => (mayOnCluster('operator') ? get('cluster/checks') : undefined), [], 120_000);
   return () => [
     heading(t`Nodes`),
-    h('.card', loaded(members, memberTable)),
+    h(
+      '.card',
+      loaded(members, items => memberTable(items, checks.value?.items ?? [])),
+    ),
     card(t`Member connectivity`, loaded(views, matrix)),
   ];
 }

@@ -3,7 +3,7 @@
 import { get, getAll, path } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { may } from '../core/place.js';
+import { mayOnTenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { timeText } from '../core/time.js';
 import { objectPage } from '../editor/object-editor.js';
@@ -33,7 +33,7 @@ export function pools() {
   /** @type {Live<API.Pool[]>} */
   const list = new Live(() => getAll('pools'), ['run'], 5000);
   return () => [
-    heading(t`Pools`, may('editor') && primaryLink(t`New pool`, 'pool')),
+    heading(t`Pools`, mayOnTenant('editor') && primaryLink(t`New pool`, 'pool')),
     listCard(list, t`A pool limits concurrent runs across several jobs.`, [
       [t`Name`, ({ name, spec }) => [nameLink('pool', name), h('small', spec?.description)]],
       [t`Runs`, fullness],

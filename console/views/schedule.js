@@ -3,7 +3,7 @@
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { choice, go, may, tenant } from '../core/place.js';
+import { choice, go, mayOnTenant, tenant } from '../core/place.js';
 import { pauseText } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { HOUR, MINUTE, iso, lengthText, now, timeText, wall } from '../core/time.js';
@@ -160,7 +160,7 @@ function windowCard({ windows, pauses, silences }) {
       table(rows, [
         [t`Time`, ({ from, until }) => [from ? time(from) : t`now`, ' – ', time(until)], '.fixed'],
         [t`Reason`, ({ reason, effect }) => [h('b', pauseText(reason)), h('small', effect)]],
-        may('operator') && ['', ({ end }) => button(t`Remove`, end), '.tight'],
+        mayOnTenant('operator') && ['', ({ end }) => button(t`Remove`, end), '.tight'],
       ]),
     )
   );
@@ -182,14 +182,14 @@ export function schedule() {
     const { pauses } = choice('filter') ? await get('agenda', { to: iso(now() + MINUTE) }) : found;
     return { ...found, ...byHour(found.items, { from, to }), windows, pauses, load, silences };
   }, ['job', 'calendar']);
-  const strip = loadStrip(may('operator') ? (from, until) => go('window', '', { from, until }) : undefined);
+  const strip = loadStrip(mayOnTenant('operator') ? (from, until) => go('window', '', { from, until }) : undefined);
   const opened = new Set();
   const pick = (/** @type {string} */ range) => {
     const { from, to } = stretch();
     narrow(agenda, range === 'other' ? { from: iso(from), to: iso(to) } : { range, from: '', to: '' });
   };
   return () => [
-    heading(t`Agenda`, may('operator') && primaryLink(t`Plan a window`, 'window')),
+    heading(t`Agenda`, mayOnTenant('operator') && primaryLink(t`Plan a window`, 'window')),
     h(
       '.row.filters',
       filterBox(agenda, 'filter', t`Filter`, 'backup  label:etl'),
@@ -210,7 +210,7 @@ export function schedule() {
       card(
         t`All jobs`,
         strip(value.load, [...value.windows, ...value.pauses]),
-        may('operator') && h('small', t`Drag over a time range to plan a window`),
+        mayOnTenant('operator') && h('small', t`Drag over a time range to plan a window`),
       ),
       windowCard(value),
       h('.card', hourList(value, opened)),

@@ -3,7 +3,7 @@
 import { getAll } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { may } from '../core/place.js';
+import { mayOnTenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { button, distance, field, heading, input, listCard } from '../parts/elements.js';
 import { applyObject, deleteObject } from '../parts/objects.js';
@@ -35,7 +35,7 @@ export function secrets() {
   /** @type {Live<API.Secret[]>} */
   const list = new Live(() => getAll('secrets'));
   return () => [
-    heading(t`Secrets`, may('editor') && button(t`New secret`, () => setSecret(), '.primary')),
+    heading(t`Secrets`, mayOnTenant('editor') && button(t`New secret`, () => setSecret(), '.primary')),
     listCard(list, t`A secret keeps a password out of the jobs and channels that use it.`, [
       [
         t`Name`,
@@ -46,7 +46,7 @@ export function secrets() {
         ],
       ],
       [t`Changed`, ({ updated, updated_by }) => [distance(updated), h('small', updated_by)], '.wide'],
-      may('editor') && [
+      mayOnTenant('editor') && [
         '',
         secret =>
           h(

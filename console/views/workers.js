@@ -4,7 +4,7 @@ import { getAll, path, send, url } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
-import { may } from '../core/place.js';
+import { mayOnTenant } from '../core/place.js';
 import { said } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { hostOf, memberURL } from '../logic/fleet.js';
@@ -122,7 +122,7 @@ function appCard(app, all) {
           '.wide',
         ],
         [t`State`, standing, '.tight'],
-        may('operator') && [
+        mayOnTenant('operator') && [
           '',
           ({ name, state }) => state !== 'draining' && button(t`Drain`, () => drainHost(hostOf(name), all)),
           '.tight',
@@ -130,7 +130,7 @@ function appCard(app, all) {
       ],
     ),
     isPaused && h('.line', icon('paused'), t`Paused`),
-    may('operator') && button(isPaused ? t`Resume` : t`Pause the app`, () => steerApp(app, !isPaused)),
+    mayOnTenant('operator') && button(isPaused ? t`Resume` : t`Pause the app`, () => steerApp(app, !isPaused)),
   );
 }
 
@@ -143,7 +143,7 @@ const drainedCard = hosts =>
       h(
         '.heading',
         name,
-        may('operator') && button(t`Undrain`, () => send('POST', path`workers/${name}:undrain`).then(refresh)),
+        mayOnTenant('operator') && button(t`Undrain`, () => send('POST', path`workers/${name}:undrain`).then(refresh)),
       ),
     ),
   );
@@ -185,7 +185,7 @@ export function workers() {
   /** @type {Live<API.AppDeclaration[]>} */
   const declarations = new Live(() => getAll('declarations'), ['node'], 10000);
   return () => [
-    heading(t`Workers`, may('admin') && button(t`New worker`, addWorker, '.primary')),
+    heading(t`Workers`, mayOnTenant('admin') && button(t`New worker`, addWorker, '.primary')),
     loaded(list, all => [
       !all.length && h('.card', empty(t`No worker is connected. A worker runs jobs inside your application.`)),
       [...new Set(all.map(({ app }) => app))].filter(Boolean).map(app => appCard(app, all)),

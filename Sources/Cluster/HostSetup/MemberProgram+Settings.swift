@@ -102,7 +102,7 @@ extension MemberProgram {
         .repeated(
             "oidc-role",
             "GROUP=ROLE@TENANT",
-            "Grant a role to a group; the tenant * is the whole cluster"
+            "Grant a role to a group; * is the whole cluster, and TENANT:APP one app"
         ),
         .text("oidc-groups-claim", "NAME", "The claim with the groups, or its path (groups)"),
         .text("oidc-scopes", "WORDS", "The scopes to request (openid profile email)"),

@@ -59,17 +59,21 @@ package struct Principal: Equatable, Sendable {
     package let name: String
     /// The caller's roles, keyed by tenant.
     package let roles: [String: Role]
+    /// For each tenant in which a user's role is limited to an app, that app.
+    package private(set) var apps: [String: String] = [:]
     /// The caller's cluster-wide role, which also applies in every tenant.
     package let clusterRole: Role?
     /// Whether the caller is a node or master rather than a person.
     package let isMember: Bool
-    /// The digest of the token that grants these rights.
+    /// The digest of the service's token that grants these rights.
     package internal(set) var token: String?
     package internal(set) var scope: TokenScope?
     /// The revision of the commit that created the token.
     var tokenRevision: Revision?
-    /// The id of the browser's session.
+    /// The id of the browser's session, or of the personal token.
     package var session: String?
+    /// When the personal token expires; `nil` if the caller has not presented one.
+    package internal(set) var personalTokenEnd: Instant?
 
     /// Creates a caller with one role, which is cluster-wide if `tenant` is `*`.
     package init(name: String, tenant: String, role: Role, isMember: Bool = false) {
@@ -79,8 +83,11 @@ package struct Principal: Equatable, Sendable {
         self.isMember = isMember
     }
 
-    package init(_ user: User) {
-        (name, roles, clusterRole, isMember) = (user.name, user.roles, user.clusterRole, false)
+    /// Creates a caller with the roles of `user`, each lowered to `limit`.
+    package init(_ user: User, atMost limit: Role = .admin) {
+        (name, apps, isMember) = (user.name, user.apps, false)
+        roles = user.roles.mapValues { min($0, limit) }
+        clusterRole = user.clusterRole.map { min($0, limit) }
     }
 
     package static let anonymous = Self(name: "", tenant: "", role: .reader)
@@ -96,7 +103,7 @@ package struct Principal: Equatable, Sendable {
     }
 
     /// The part of `tenant` that the caller sees.
-    package func filter(in tenant: String) -> AppFilter { AppFilter(scope?.app) }
+    package func filter(in tenant: String) -> AppFilter { AppFilter(scope?.app ?? apps[tenant]) }
 
     /// Throws unless the caller has the level `access` in `tenant`.
     func require(_ access: Access, in tenant: String) throws(Problem) {

@@ -4,6 +4,7 @@ internal import API
 internal import Synchronization
 internal import Platform
 internal import Manifests
+internal import Operations
 package import LockLease
 internal import Documents
 package import HTTPService
@@ -14,7 +15,8 @@ package import Vocabulary
 
 /// Identifies the caller of a request by its bearer token.
 ///
-/// API tokens are looked up in the local copy of the job list. The tokens of nodes and masters are
+/// The tokens of services are looked up in the local copy of the job list, and personal tokens in
+/// the store. The tokens of nodes and masters are
 /// checked against the cluster's keys.
 package final class Authorizer: Sendable {
     private static let backupPath = Endpoints.backup().path
@@ -45,6 +47,7 @@ package final class Authorizer: Sendable {
         if keys.isMemberToken(text) {
             return Principal(name: "member", tenant: "*", role: .admin, isMember: true)
         }
+        if let token = PersonalToken(text) { return try await principal(of: token) }
         guard let token = AccessToken(text) else {
             throw Problems.callers.tokenMalformed()
         }
@@ -53,6 +56,19 @@ package final class Authorizer: Sendable {
             from: request.peer,
             isBackingUp: request.method == "GET" && request.path == Self.backupPath
         )
+    }
+
+    /// Returns the token's user as the store has them now, so that no change of roles is missed.
+    private func principal(of token: PersonalToken) async throws(Problem) -> Principal {
+        let state = try await Accounts(store: store) { SystemClock.wall }.state(
+            of: .user(token.user)
+        )
+        guard let user = state.user,
+            let found = state.login.tokens.first(where: { $0.id == token.id })
+        else { throw Problems.callers.personalTokenEnded() }
+        var principal = Principal(user, atMost: found.role ?? .admin)
+        (principal.session, principal.personalTokenEnd) = (found.id, found.expires)
+        return principal
     }
 
     /// Returns the caller whose token has `digest`, and records its use from `address`.

@@ -41,6 +41,12 @@ package final class CallerProblems: Catalogue {
         "The token is not known here; it was revoked, or belongs to another cluster.",
         hint: "rota context show"
     )
+    package let personalTokenEnded = PlainProblemType(
+        "personal-token-ended",
+        .notSignedIn,
+        "This personal token has expired or was revoked.",
+        hint: "rota login"
+    )
     package let tokenExpired = ProblemType<Instant>(
         "token-expired",
         .notSignedIn,

@@ -42,7 +42,7 @@ package struct OpenIDProvider: Sendable {
     private var clientSecret: FileSetting<String>?
     private let scopes: String
     private let groupsClaim: String
-    private var grants: [(group: String, role: Role, tenant: String)] = []
+    private var grants: [(group: String, role: Role, tenant: String, app: String?)] = []
     private let client = HTTPClient()
     private let proxy: ProxyChoice
 
@@ -63,18 +63,22 @@ package struct OpenIDProvider: Sendable {
         }
         for text in invocation.texts("oidc-role") {
             guard
-                let (_, group, word, tenant) = text.wholeMatch(of: /(.+)=([a-z]+)@([^=@]+)/)?
-                    .output, let role = Role(word: String(word)),
-                tenant == "*" || ObjectKey.isValid(name: String(tenant))
+                let (_, group, word, tenant, app) = text.wholeMatch(
+                    of: /(.+)=([a-z]+)@([^=@:]+)(?::([^=@:]+))?/
+                )?
+                .output, let role = Role(word: String(word)),
+                tenant == "*"
+                    ? app == nil
+                    : [tenant, app ?? tenant].allSatisfy({ ObjectKey.isValid(name: String($0)) })
             else {
                 throw MemberError(
                     """
                     --oidc-role is \(text.quoted). Expected GROUP=ROLE@TENANT, such as \
-                    ops=operator@shop or it=admin@*
+                    ops=operator@shop, dev=editor@shop:billing or it=admin@*
                     """
                 )
             }
-            grants.append((String(group), role, String(tenant)))
+            grants.append((String(group), role, String(tenant), app.map(String.init)))
         }
         guard !grants.isEmpty else {
             throw MemberError(
@@ -177,14 +181,23 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// The person of `claims`, with the highest role that their groups have in each tenant.
+    ///
+    /// A role that is limited to an app counts only for somebody who has no other role there.
     func user(of claims: Claims) -> ProviderUser {
         var user = ProviderUser(subject: claims.subject, name: claims.userName)
         user.mail = claims.verifiedAddress
         user.unverifiedAddress = claims.unverifiedAddress
         let groups = Set(claims.groups ?? [])
-        for (group, role, tenant) in grants.sorted(by: { $0.role < $1.role })
-        where groups.contains(group) {
-            if tenant == "*" { user.clusterRole = role } else { user.roles[tenant] = role }
+        let own = grants.filter { groups.contains($0.group) }.sorted { $0.role < $1.role }
+        for (_, role, tenant, app) in own {
+            let hasWholeTenant = own.contains {
+                $0.app == nil && ["*", tenant].contains($0.tenant)
+            }
+            if tenant == "*" {
+                user.clusterRole = role
+            } else if app == nil || !hasWholeTenant {
+                (user.roles[tenant], user.apps[tenant]) = (role, app)
+            }
         }
         return user
     }

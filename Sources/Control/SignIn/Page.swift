@@ -3,6 +3,7 @@
 internal import API
 internal import HTTPService
 internal import MemberAPI
+internal import Operations
 internal import Sealing
 internal import Vocabulary
 
@@ -37,19 +38,31 @@ struct Page {
 
     private var isChinese: Bool { request.header("accept-language")?.hasPrefix("zh") == true }
 
-    private func localized(_ english: String, _ chinese: String) -> String {
+    func localized(_ english: String, _ chinese: String) -> String {
         isChinese ? chinese : english
     }
 
     /// The sign-in page, whose forms have no action so that the requested view stays in the URL.
-    func signIn(hasProvider: Bool) -> HTTPResponse {
+    ///
+    /// With `code`, a person signs in to approve that login, for which a token would not do.
+    func signIn(hasProvider: Bool, approving code: String? = nil) -> HTTPResponse {
         let title = localized("Sign in", "登录")
+        let query = code.map { "?login=" + PercentCoding.encode($0) } ?? ""
         let provider: HTML = """
-            <a class="button" href="\(request.prefix)/sso">
+            <a class="button" href="\(request.prefix)/sso\(query)">
             \(localized("Use single sign-on", "使用单点登录"))</a>
             """
+        let others: HTML = """
+            <details><summary>\(localized("No password?", "没有密码？"))</summary>
+            <p>\(localized("These commands print a link:", "以下命令会输出登录链接："))<br>
+            <code>rota console</code><br><code>rota-master user link NAME</code></p>
+            <form method="post">
+            <label>\(localized("Or a token", "或使用令牌")) <input name="token" type="password" required
+              autocomplete="off"></label>
+            <button>\(title)</button></form></details>
+            """
         return page(
-            title,
+            code == nil ? title : localized("Sign in for the command line", "为命令行登录"),
             """
             \(hasProvider ? provider : HTML(""))
             <form method="post">
@@ -58,13 +71,7 @@ struct Page {
             <label>\(localized("Password", "密码")) <input name="password" type="password" required
               autocomplete="current-password"></label>
             <button>\(title)</button></form>
-            <details><summary>\(localized("No password?", "没有密码？"))</summary>
-            <p>\(localized("These commands print a link:", "以下命令会输出登录链接："))<br>
-            <code>rota console</code><br><code>rota-master user link NAME</code></p>
-            <form method="post">
-            <label>\(localized("Or a token", "或使用令牌")) <input name="token" type="password" required
-              autocomplete="off"></label>
-            <button>\(title)</button></form></details>
+            \(code == nil ? others : HTML(""))
             """
         )
     }
@@ -90,14 +97,14 @@ struct Page {
         )
     }
 
-    /// The page shown after a single sign-on, which forwards the browser to the console.
+    /// The page shown after a single sign-on, which forwards the browser to `path`.
     ///
     /// An HTTP redirect would not do: browsers withhold `SameSite=Strict` cookies, such as the new
     /// session's, throughout a redirect chain that began on another site.
-    func redirectPage() -> HTTPResponse {
-        let link: HTML = "<a href=\"\(request.prefix)/\">\(localized("Continue", "继续"))</a>"
+    func redirectPage(to path: String) -> HTTPResponse {
+        let link: HTML = "<a href=\"\(request.prefix)\(path)\">\(localized("Continue", "继续"))</a>"
         var page = page(localized("Signed in", "已登录"), link)
-        page.headers.append(("Refresh", "0; url=\(request.prefix)/"))
+        page.headers.append(("Refresh", "0; url=\(request.prefix)\(path)"))
         return page
     }
 
@@ -111,6 +118,8 @@ struct Page {
         let hint = problem.kind == .rateLimited ? "Try \(problem.hint)." : problem.hint
         let chinese =
             switch problem.kind {
+            case .notSignedIn where problem == Problems.people.loginEnded():
+                "代码有误、已过期或已被使用。请重新运行 rota login。"
             case .notSignedIn: "用户名、密码或链接无效。请向管理员索取新的登录链接。"
             case .rateLimited: "尝试次数过多，请在 \(problem.extra["retry_after"]?.integer ?? 1) 秒后重试。"
             default: problem.detail
@@ -118,7 +127,7 @@ struct Page {
         return "<p role=\"alert\">\(localized("\(problem.detail) \(hint)", chinese))</p>"
     }
 
-    private func page(_ title: String, _ content: HTML) -> HTTPResponse {
+    func page(_ title: String, _ content: HTML) -> HTTPResponse {
         let html: HTML = """
             <!doctype html><html lang="\(localized("en", "zh-CN"))"><meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">

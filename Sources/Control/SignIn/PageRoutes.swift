@@ -7,7 +7,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `/sign-in`, `/welcome` and `/sso`.
+/// `/sign-in`, `/welcome`, `/sso` and `/device`.
 struct PageRoutes: Sendable {
     /// Holds the secret of a single sign-on while the browser is at the provider.
     private static let flowCookie = "__Host-rota-sso"
@@ -15,7 +15,9 @@ struct PageRoutes: Sendable {
     let sessions: Sessions
 
     var routes: [Route] {
-        [
+        let device = LoginRoutes(sessions: sessions).show
+        return [
+            page("GET", LoginRoutes.pagePath, device), page("POST", LoginRoutes.pagePath, device),
             page("GET", "/sign-in", signIn), page("POST", "/sign-in", signIn),
             page("GET", "/welcome", welcome), page("POST", "/welcome", welcome),
             page("GET", "/sso", redirectToProvider), page("GET", "/sso/callback", handleCallback),
@@ -30,12 +32,14 @@ struct PageRoutes: Sendable {
     ) -> Route {
         Route(method, path, .open, body: .bytes) { call in
             var page = Page(request: call.request)
-            if method == "POST" {
+            if method == "POST", call.request.form[Page.approvalField] == nil {
                 do throws(Problem) {
                     let form = Value.object(call.request.form.mapValues(Value.string))
                     let fields = SignInRequest(lenient: form)
                     let secret = try await sessions.open(by: fields, call.request)
-                    let home = HTTPResponse.redirect(to: call.request.prefix + "/")
+                    let code = call.request.parameter("code").flatMap(LoginCode.init)
+                    let next = path == LoginRoutes.pagePath ? LoginRoutes.path(for: code) : "/"
+                    let home = HTTPResponse.redirect(to: call.request.prefix + next)
                     return sessions.settingCookie(secret, in: home, to: call.request)
                 } catch { page.problem = error }
             }
@@ -59,7 +63,13 @@ struct PageRoutes: Sendable {
     private func redirectToProvider(_ page: Page) async throws(Problem) -> HTTPResponse {
         let flow = OpenIDFlow(callback: callback(page))
         let reply = HTTPResponse.redirect(to: try await provider().authorizationURL(for: flow))
-        return reply.setting(Self.flowCookie, to: flow.secret, for: .seconds(600), sameSite: "Lax")
+        let login = page.request.parameter("login").map { "~" + (LoginCode($0)?.description ?? "") }
+        return reply.setting(
+            Self.flowCookie,
+            to: flow.secret + (login ?? ""),
+            for: .seconds(600),
+            sameSite: "Lax"
+        )
     }
 
     private func handleCallback(_ page: Page) async throws(Problem) -> HTTPResponse {
@@ -73,7 +83,13 @@ struct PageRoutes: Sendable {
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
-        let reply = sessions.settingCookie(secret, in: page.redirectPage(), to: page.request)
+        let login = flowParts(page.request).dropFirst().first
+        let next = login.map { LoginRoutes.path(for: LoginCode($0)) } ?? "/"
+        let reply = sessions.settingCookie(
+            secret,
+            in: page.redirectPage(to: next),
+            to: page.request
+        )
         return reply.setting(Self.flowCookie, to: "", for: .zero)
     }
 
@@ -83,13 +99,19 @@ struct PageRoutes: Sendable {
         if let error = request.parameter("error") {
             throw Problems.signIn.providerRefused(String(error.prefix(40)).sanitized)
         }
-        let secret = request.cookie(Self.flowCookie)
+        let secret = flowParts(request).first
         guard let flow = secret.map({ OpenIDFlow(secret: $0, callback: callback(page)) }),
             flow.state == request.parameter("state"), let code = request.parameter("code")
         else {
             throw Problems.signIn.signInNotBegun()
         }
         return try await provider().redeem(code, flow)
+    }
+
+    /// The flow's secret, and then the code of the login that the user is to approve, if any.
+    private func flowParts(_ request: HTTPRequest) -> [String] {
+        (request.cookie(Self.flowCookie)?.split(separator: "~", omittingEmptySubsequences: false)
+            ?? []).map(String.init)
     }
 
     private func callback(_ page: Page) -> String {

@@ -14,13 +14,13 @@ struct SessionRoutes: Sendable {
     /// A request without path or query parameters.
     private typealias Request<Body: Payload> = APIRequest<Nothing, Nothing, Body>
 
-    private static let signInBytes = 8_192
-
     let sessions: Sessions
 
     var routes: [Route] {
         [
-            signInRoute,
+            Route(Endpoints.signIn, .open, replying: signIn).checkingBody(
+                of: SignInRequest.table.names
+            ),
             Route(Endpoints.sessions, .signedIn, list),
             Route(Endpoints.signOut, .signedIn) { request async throws(Problem) in
                 let own = request.call.principal.session ?? "of this request"
@@ -34,20 +34,16 @@ struct SessionRoutes: Sendable {
             Route(Endpoints.whoami, .signedIn, show),
             Route(Endpoints.changeProfile, .signedIn, setProfile),
             Route(Endpoints.changePassword, .signedIn, setPassword),
+            Route(Endpoints.createPersonalToken, .signedIn) { request in
+                let (call, source) = (request.call, try user(request.call).source)
+                try sessions.operations.editor.requirePersonalTokens()
+                return try await sessions.accounts.createToken(
+                    request.body,
+                    from: call.principal.session,
+                    by: source
+                )
+            },
         ]
-    }
-
-    /// The sign-in route, which is unauthenticated and so checks the body's size before parsing.
-    private var signInRoute: Route {
-        var route = Route(Endpoints.signIn, .open, replying: signIn)
-        route.handler = { [answer = route.handler] call async throws(Problem) in
-            guard call.request.body.count <= Self.signInBytes else {
-                throw Problems.signIn.signInTooLarge(Self.signInBytes)
-            }
-            try call.document().rejectUnknownMembers(SignInRequest.table.names)
-            return try await answer(call)
-        }
-        return route
     }
 
     private func signIn(
@@ -64,7 +60,7 @@ struct SessionRoutes: Sendable {
 
     private func list(_ request: Request<Nothing>) async throws(Problem) -> SessionListing {
         let login = try await sessions.accounts.state(of: try account(request.call)).login
-        return Listing(all: login.sessions.map(\.view))
+        return Listing(all: login.views)
     }
 
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
@@ -81,6 +77,10 @@ struct SessionRoutes: Sendable {
     /// Sessions are refused: a stolen one could use a link to outlive its expiry or set a password.
     private func link(_ request: Request<Nothing>) async throws(Problem) -> LinkView {
         let call = request.call
+        // A user signs in by themselves.
+        guard call.principal.personalTokenEnd == nil else {
+            return LinkView { $0.link = sessions.site.url(for: call.request) + "/" }
+        }
         guard let token = call.principal.token, call.principal.session == nil else {
             throw Problems.signIn.linkNeedsToken()
         }
@@ -141,9 +141,13 @@ struct SessionRoutes: Sendable {
         view.kind = OpenEnum(principal.isMember ? .member : principal.token == nil ? .user : .token)
         view.tenant = tenant
         view.role = principal.role(in: tenant).map(OpenEnum.init)
-        view.rights = RightsView(roles: principal.roles, clusterRole: principal.clusterRole)
-        view.app = principal.scope?.app
-        view.expires = principal.scope?.expires
+        view.rights = RightsView(
+            roles: principal.roles,
+            apps: principal.apps,
+            clusterRole: principal.clusterRole
+        )
+        view.app = principal.filter(in: tenant).app
+        view.expires = principal.scope?.expires ?? principal.personalTokenEnd
         view.session = principal.session
         guard view.kind == .user,
             let user = try await sessions.accounts.state(of: .user(principal.name)).user
@@ -153,5 +157,22 @@ struct SessionRoutes: Sendable {
         view.zone = .some(user.zone)
         view.subject = .some(user.subject)
         return view
+    }
+}
+
+extension Route {
+    private static let anonymousBodyBytes = 8_192
+
+    /// This unauthenticated route, with a check of the body's size and `fields` before it is read.
+    func checkingBody(of fields: [String]) -> Self {
+        modified(self) {
+            $0.handler = { [handler] call async throws(Problem) in
+                guard call.request.body.count <= Self.anonymousBodyBytes else {
+                    throw Problems.signIn.signInTooLarge(Self.anonymousBodyBytes)
+                }
+                try call.document().rejectUnknownMembers(fields)
+                return try await handler(call)
+            }
+        }
     }
 }

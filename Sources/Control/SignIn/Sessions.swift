@@ -52,6 +52,7 @@ package final class Sessions: Sendable {
     let mayScopeCookie: @Sendable () -> Bool
     private let authorizer: Authorizer
     private let throttle = Mutex(AttemptThrottle())
+    private let loginThrottle = Mutex(AttemptThrottle())
     /// Throttles audit entries for refusals, which any user of the provider can cause.
     let refusalThrottle = Mutex(AttemptThrottle())
 
@@ -75,7 +76,8 @@ package final class Sessions: Sendable {
 
     /// The routes of sessions, and the pages for signing in.
     package var routes: [Route] {
-        SessionRoutes(sessions: self).routes + PageRoutes(sessions: self).routes
+        SessionRoutes(sessions: self).routes + LoginRoutes(sessions: self).routes
+            + PageRoutes(sessions: self).routes
     }
 
     /// Authenticates `request` by its token, or else its cookie; with neither it is anonymous.
@@ -157,6 +159,15 @@ package final class Sessions: Sendable {
         case .token(let digest):
             try await authorizer.principal(ofToken: digest, from: request.peer).name
         }
+    }
+
+    /// Throws if `address` has begun too many logins, each of which is a write to the store.
+    func admitLogin(from address: String) throws(Problem) {
+        // With a new name each time, only the limit for the address applies.
+        let wait = loginThrottle.withLock {
+            $0.attempt(RequestID.random.text, from: address, at: SystemClock.monotonic)
+        }
+        if let wait { throw .rateLimited(Problems.signIn.tooManyLogins(), wait: wait) }
     }
 
     /// Makes an `attempt` at the password of `name`, unless there were too many wrong ones.

@@ -119,8 +119,12 @@ package final class SignInProblems: Catalogue {
         "not-your-password",
         "this is not your current password"
     )
+    package let tooManyLogins = PlainSentence(
+        "too-many-logins",
+        "Too many logins from this address."
+    )
     package let tooManyWrongPasswords = PlainSentence(
         "too-many-wrong-passwords",
-        "Too many failed password attempts."
+        "Too many failed attempts."
     )
 }

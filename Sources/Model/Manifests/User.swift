@@ -11,6 +11,8 @@ package struct User: Equatable, Sendable {
     package var zone: String?
     /// The user's role in each tenant.
     package var roles: [String: Role] = [:]
+    /// For each tenant in which the role covers only one app's jobs, that app.
+    package var apps: [String: String] = [:]
     /// The role that applies in every tenant, and to resources that all tenants share.
     package var clusterRole: Role?
     /// The user's ID at the single sign-on provider; if it is set, the provider decides the roles.
@@ -29,7 +31,15 @@ package struct User: Equatable, Sendable {
     private init() {}
 
     /// Parses the stored form that ``value`` returns.
-    package init(_ value: Value) { self.init(lenient: value) }
+    package init(_ value: Value) {
+        self.init(lenient: value)
+        for (tenant, limited) in value[Self.limitedKey]?.object ?? [:] {
+            guard let role = Role(word: limited.text("role")) else { continue }
+            (roles[tenant], apps[tenant]) = (role, limited.text("app"))
+        }
+    }
+
+    private static let limitedKey = "limited"
 
     /// Whether `name` is `[a-z0-9][a-z0-9._@+-]{0,99}`.
     package static func isValid(name: String) -> Bool {
@@ -38,7 +48,34 @@ package struct User: Equatable, Sendable {
     }
 
     /// The user's stored form.
-    package var value: Value { encoded.with(["kind": "user"]) }
+    ///
+    /// Roles that are limited to an app are kept apart. Earlier releases, which would ignore the
+    /// limit, then find no role.
+    package var value: Value {
+        var (whole, limited) = (self, [String: Value]())
+        for (tenant, app) in apps {
+            guard let role = whole.roles.removeValue(forKey: tenant) else { continue }
+            limited[tenant] = ["role": .string(role.word), "app": .string(app)]
+        }
+        return whole.encoded.with(["kind": "user"])
+            .with(limited.isEmpty ? [:] : [Self.limitedKey: .object(limited)])
+    }
+
+    /// The user's role for all jobs of `tenant`, or of all tenants if that is `*`.
+    package func unlimitedRole(in tenant: String) -> Role? {
+        [apps[tenant] == nil ? roles[tenant] : nil, clusterRole].compactMap(\.self).max()
+    }
+
+    /// Whether the user may do anything that `other` may not.
+    package func hasRights(beyond other: Self) -> Bool {
+        func exceeds(_ role: Role, in tenant: String) -> Bool {
+            let isSameApp = apps[tenant] != nil && apps[tenant] == other.apps[tenant]
+            let held = isSameApp ? other.roles[tenant] : other.unlimitedRole(in: tenant)
+            return held.map { $0 < role } ?? true
+        }
+        return clusterRole.map { exceeds($0, in: "*") } == true
+            || roles.contains { exceeds($0.value, in: $0.key) }
+    }
 }
 
 extension User: Document {
@@ -72,7 +109,7 @@ extension User: Document {
         ].map(\.alwaysEncoded)
     )
 
-    private static let roleFormat = Format.parsed(
+    package static let roleFormat = Format.parsed(
         .word(Role.allCases.map(\.word)),
         advice: "a role",
         parse: Role.init(word:),

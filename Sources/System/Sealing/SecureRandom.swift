@@ -18,7 +18,7 @@ package enum SecureRandom {
     }
 
     /// A number below `bound`, each equally likely.
-    static func number(below bound: UInt32) -> UInt32 {
+    package static func number(below bound: UInt32) -> UInt32 {
         Sodium.prepare()
         return randombytes_uniform(bound)
     }

@@ -305,6 +305,9 @@ def people(api: API) -> None:
     api("PUT /v1/whoami/password", {"old_password": "correct horse battery", "password": "another horse battery"}, ada)
     api("PATCH /v1/whoami", {"zone": "Asia/Tokyo"}, ada)
     own = api("GET /v1/sessions/me", session=ada)["session"]
+    api("POST /v1/whoami/tokens", {"name": "reports", "role": "reader"}, ada)
+    login = api("POST /v1/logins", {"name": "laptop"})
+    api("POST /v1/logins:check", {"code": login["code"], "secret": login["secret"]})
     sign_in(api, {"name": "ada", "password": "another horse battery"})
     other = next(item for item in api("GET /v1/sessions", session=ada)["items"] if item["id"] != own)
     api("DELETE /v1/sessions/{id}", session=ada, id=other["id"])

@@ -4,7 +4,7 @@ internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands about tokens.
+/// Commands about the tokens of services.
 struct Tokens: CommandHandler {
     static let name = Argument(
         "NAME",
@@ -34,6 +34,7 @@ struct Tokens: CommandHandler {
         "cluster",
         "Grant access to all tenants, and to managing nodes and masters"
     )
+    static let isPersonal = Option.flag("personal", "Your own tokens, and not those of services")
     static let id = Argument(
         "ID",
         "The token's id, as shown by token list",
@@ -43,6 +44,7 @@ struct Tokens: CommandHandler {
     let session: Session
 
     func list() async throws(Failure) {
+        if given.has(Self.isPersonal) { return try await PersonalTokens(session: session).list() }
         let tokens = try await api.list(Endpoints.tokens())
         try session.list(tokens, in: columns(times.relative), ifEmpty: "There are no tokens.")
     }
@@ -69,6 +71,7 @@ struct Tokens: CommandHandler {
     }
 
     func create() async throws(Failure) {
+        if given.has(Self.isPersonal) { return try await PersonalTokens(session: session).create() }
         var body = TokenRequest()
         body.name =
             given.values(Self.name).first ?? given.text(Self.nameOption) ?? given.text(Self.app)
@@ -93,6 +96,7 @@ struct Tokens: CommandHandler {
     }
 
     func remove() async throws(Failure) {
+        if given.has(Self.isPersonal) { return try await PersonalTokens(session: session).remove() }
         let id = given.value(Self.id)
         try await session.requireExisting(.token, called: id)
         try await session.delete("token/\(id)", by: Endpoints.removeToken(id))

@@ -2,16 +2,23 @@
 
 internal import API
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// Commands that manage users and identify the caller.
 struct Users: CommandHandler {
+    static let revokesTokens = Option.flag(
+        "revoke-tokens",
+        "Revoke the tokens of services that the user created"
+    )
+
     let session: Session
 
     func whoami() async throws(Failure) {
         let me = try await api.get(Endpoints.whoami())
         let facts = [
-            me.rights.summary, me.app.map { "only for the app \($0)" },
+            me.rights.summary,
+            me.rights.apps.isEmpty ? me.app.map { "only for the app \($0)" } : nil,
             me.expires.map { "until \(times.absolute($0))" },
         ]
         let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
@@ -22,11 +29,14 @@ struct Users: CommandHandler {
     /// Prints a one-time link that signs the caller in to the web console.
     func console() async throws(Failure) {
         let response = try await api.change(Endpoints.linkSession()).response
+        let isUser = try session.settings.token.get().flatMap(PersonalToken.init) != nil
         session.print(
             alone: response.link,
             of: response.value,
             as: response.link,
-            message: "This sign-in link works once, and expires in an hour:"
+            message: isUser
+                ? "Sign in as yourself here:"
+                : "This sign-in link works once, and expires in an hour:"
         )
     }
 
@@ -53,7 +63,12 @@ struct Users: CommandHandler {
     func sessions() async throws(Failure) {
         let sessions = try await api.get(Endpoints.user(name)).sessions ?? []
         session.print(sessions, as: { "session/\($0.id)" }, ifEmpty: "No session is open.") { all in
-            let rows = all.map { [times.relative($0.created), $0.address, $0.browser] }
+            let rows = all.map {
+                [
+                    times.relative($0.created), $0.address,
+                    $0.isToken ? "token: \($0.browser)" : $0.browser,
+                ]
+            }
             return TextTable([.fixed("SINCE"), .fixed("FROM"), .elastic("BROWSER")], texts: rows)
         }
     }
@@ -73,13 +88,15 @@ struct Users: CommandHandler {
 
     func set() async throws(Failure) {
         let body = fields()
-        guard body != UserChangeRequest() else {
+        guard body != UserChangeRequest() || isRevoking else {
             throw .usage(
                 "give at least one option to change",
                 next: "rota user set \(name.sanitized) --role editor"
             )
         }
-        let user = try await api.change(Endpoints.changeUser(name, body: body)).response
+        let user = try await api.change(Endpoints.changeUser(name, query: revocation, body: body))
+            .response
+        defer { printNote(on: user.tokens) }
         if user.isUnchanged, format.isForPeople {
             session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
             return
@@ -90,8 +107,8 @@ struct Users: CommandHandler {
         guard !ended.isEmpty else { return }
         session.printNote(
             """
-            This user gained permissions, so these were revoked in case someone less privileged \
-            set them up: \(ended.sanitized).
+            An admin of one tenant may have set these up, so they were revoked with this change \
+            of roles: \(ended.sanitized).
             """
         )
         if let link = user.link, format.isForPeople {
@@ -115,21 +132,29 @@ struct Users: CommandHandler {
         if !given.has(RotaTable.confirmed) {
             _ = try await api.get(Endpoints.user(name))
         }
-        let isRevoking = given.flag("revoke-tokens")
         let elsewhere = try await rightsElsewhere()
         let belongings: [String] = [
             elsewhere.map { "the user's access as \($0)" },
             isRevoking ? "the tokens that this user created" : nil,
         ].compactMap { $0 }
-        let query = UserRemovalQuery { $0.revokesTokens = isRevoking }
         let tokens = try await session.delete(
             title,
             with: belongings.isEmpty ? nil : belongings.joined(separator: " and "),
-            by: Endpoints.removeUser(name, query: query)
+            by: Endpoints.removeUser(name, query: revocation)
         ).tokens
         if let elsewhere {
             session.printNote("\(name.sanitized) is no longer \(elsewhere) either.")
         }
+        printNote(on: tokens)
+    }
+
+    private var isRevoking: Bool { given.has(Self.revokesTokens) }
+    private var revocation: TokenRevocationQuery {
+        TokenRevocationQuery { $0.revokesTokens = isRevoking }
+    }
+
+    /// Lists the tokens of services that the user created.
+    private func printNote(on tokens: [TokenView]) {
         guard !tokens.isEmpty else { return }
         let outcome = isRevoking ? "are revoked" : "still work; revoke one with rota token rm ID"
         session.printNote("These tokens created by \(name.sanitized) \(outcome):")
@@ -144,7 +169,7 @@ struct Users: CommandHandler {
     private func rightsElsewhere() async throws(Failure) -> String? {
         guard let tenant = given.text(GlobalOption.tenant) else { return nil }
         var rights = try await api.get(Endpoints.user(name)).rights
-        rights.roles[tenant] = nil
+        (rights.roles[tenant], rights.apps[tenant]) = (nil, nil)
         return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
@@ -164,6 +189,7 @@ struct Users: CommandHandler {
         }
         var fields = UserChangeRequest()
         fields.role = optionValue("role").map { $0.map(OpenEnum.init(text:)) }
+        fields.app = optionValue("app")
         fields.clusterRole = optionValue("cluster-role").map { $0.map(OpenEnum.init(text:)) }
         fields.profile.mail = optionValue("mail")
         fields.profile.language = optionValue("language")
@@ -174,7 +200,9 @@ struct Users: CommandHandler {
 
 extension RightsView {
     fileprivate var summary: String {
-        let own = roles.sorted { $0.key < $1.key }.map { "\($1.text) in \($0)" }
+        let own = roles.sorted { $0.key < $1.key }.map { tenant, role in
+            "\(role.text) \(apps[tenant].map { "of the app \($0) " } ?? "")in \(tenant)"
+        }
         let all = (clusterRole.map { ["\($0.text) of the cluster"] } ?? []) + own
         return all.isEmpty ? "without a role" : all.joined(separator: ", ")
     }

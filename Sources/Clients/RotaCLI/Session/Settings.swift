@@ -56,6 +56,7 @@ package struct Settings: Sendable {
         self.cluster = cluster
         token = .success(
             try cluster.tokenFile.map { path throws(Failure) in try Self.token(in: path, system) }
+                ?? cluster.token
         )
         isTenantNamed = false
         format = .table

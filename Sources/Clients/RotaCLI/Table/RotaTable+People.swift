@@ -12,6 +12,23 @@ extension RotaTable {
     static let people: [Verb] =
         tenants + users + tokens + [
             Command(
+                "login",
+                "Sign in as yourself, through a browser",
+                details: """
+                    Prints a link, which you can open on any machine, and saves a personal token in \
+                    a context. The token has your present roles, and ends with your account. A \
+                    context that has the token of a service is left as it is.
+                    """,
+                options: [Logins.noBrowser],
+                examples: ["rota login --url https://rota.example.org": "Sign in to that cluster."]
+            ).handled(by: Logins.logIn),
+            Command(
+                "logout",
+                "Revoke the token that rota login has saved",
+                examples: [Example("rota logout")]
+            )
+            .handled(by: Logins.logOut),
+            Command(
                 "console",
                 "Print a link that signs you in to the web console",
                 examples: ["rota console": "Sign in with your token's permissions."]
@@ -45,6 +62,7 @@ extension RotaTable {
     private static let user = Noun.user.argument("The user's name")
     private static let userOptions: [Option] = [
         .text("role", "ROLE", "The role in this tenant", from: .choices(roles + ["none"])),
+        .text("app", "APP", "Limit that role to the jobs named APP/…; none lifts the limit"),
         .text(
             "cluster-role",
             "ROLE",
@@ -129,7 +147,7 @@ extension RotaTable {
             "user set",
             "Change a user's roles or preferences",
             arguments: [user],
-            options: userOptions,
+            options: userOptions + [Users.revokesTokens],
             examples: [
                 "rota user set ada --tenant shop --role editor": "Grant a role in another tenant."
             ]
@@ -148,7 +166,7 @@ extension RotaTable {
         ).handled(by: Users.sessions),
         Command(
             "user sign-out",
-            "End all sessions of a user",
+            "End all sessions and personal tokens of a user",
             arguments: [user],
             examples: ["rota user sign-out ada": "For example, after a laptop is lost."]
         ).handled(by: Users.signOut),
@@ -157,7 +175,7 @@ extension RotaTable {
             "Remove a user",
             arguments: [user],
             options: [
-                .flag("revoke-tokens", "Revoke the tokens that the user created"), confirmed,
+                Users.revokesTokens, confirmed,
             ],
             examples: [
                 "rota user rm ada --yes":
@@ -168,7 +186,11 @@ extension RotaTable {
     ]
 
     private static let tokens: [Verb] = [
-        Command.list("token", "List tokens, and when each was last used").handled(by: Tokens.list),
+        Command.list(
+            "token",
+            "List tokens, and when each was last used",
+            options: [Tokens.isPersonal]
+        ).handled(by: Tokens.list),
         Command(
             "token show",
             "Show what a token may do; never the token itself",
@@ -181,7 +203,7 @@ extension RotaTable {
             "token rm",
             "Revoke a token",
             arguments: [Tokens.id],
-            options: [confirmed],
+            options: [Tokens.isPersonal, confirmed],
             examples: [Example("rota token rm 5f0c0f1e9a3b --yes")]
         ).handled(by: Tokens.remove),
     ]
@@ -193,6 +215,7 @@ extension RotaTable {
             arguments: [Tokens.name],
             options: [
                 Tokens.nameOption, Tokens.role, Tokens.lifetime, Tokens.app, Tokens.isForCluster,
+                Tokens.isPersonal.excluding("app", "cluster"),
             ],
             examples: [
                 "rota token \(verb) ci --role editor --ttl 90d":

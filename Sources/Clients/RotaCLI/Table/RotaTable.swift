@@ -47,7 +47,7 @@ package enum RotaTable {
             .init("Alerts", "channel template policy message incident silence watchdog"),
             .init("Manifests and applications", "apply diff export schema timer hook worker"),
             .init("The cluster", "dev status doctor node cluster context"),
-            .init("People", "tenant user token console whoami audit"),
+            .init("People", "tenant user token login logout console whoami audit"),
         ]
     )
 

@@ -42,7 +42,8 @@ extension Principal {
             clusterRole: clusterRole
         )
         let credentials = [
-            session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" },
+            session.map { personalTokenEnd == nil ? "browser" : "token \(TokenScope.id(of: $0))" },
+            token.map { "token \(TokenScope.id(of: $0))" },
         ]
         caller.source = AuditSource(
             name: name,
@@ -51,6 +52,7 @@ extension Principal {
             master: member.text
         )
         caller.app = filter(in: tenant).app
+        caller.isUser = session != nil && token == nil
         caller.expires = scope?.expires
         caller.creator = isMember ? "" : scope?.creator ?? name
         return caller

@@ -162,6 +162,10 @@ extension Principal {
     fileprivate func hasRights(of former: Self) -> Bool {
         func covers(_ role: Role?, _ needed: Role) -> Bool { role.map { $0 >= needed } ?? false }
         return former.roles.allSatisfy { covers(role(in: $0.key), $0.value) }
+            && apps.allSatisfy {
+                former.roles[$0.key] == nil && former.clusterRole == nil
+                    || former.apps[$0.key] == $0.value
+            }
             && former.clusterRole.map { covers(clusterRole, $0) } ?? true
     }
 }

@@ -33,10 +33,12 @@ struct UserRoutes: RouteGroup {
             let changed = try await operations.users.update(
                 request.path,
                 request.body,
+                tokens: request.query.revokesTokens ? .revoked : .kept,
                 as: caller(request)
             )
             var view = UserView(changed.user)
             view.isUnchanged = changed.isUnchanged
+            view.tokens = changed.tokens.map(TokenView.init)
             guard !changed.isUnchanged else { return view }
             view.link = changed.code.map { link($0, request.call) }
             view.ended = changed.revoked
@@ -68,7 +70,7 @@ struct UserRoutes: RouteGroup {
     ) async throws(Problem) -> UserView {
         let (user, sessions) = try await operations.users.user(request.path, as: caller(request))
         var view = UserView(user)
-        view.sessions = sessions.map { Encoded($0.view) }
+        view.sessions = sessions.map(Encoded.init)
         return view
     }
 

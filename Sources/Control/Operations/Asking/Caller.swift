@@ -17,7 +17,9 @@ package struct Caller: Equatable, Sendable {
     package var app: String?
     /// The name of the worker process that makes the request, if it has given one.
     package var process: String?
-    /// When the caller's token expires.
+    /// Whether the caller is a person, and not a service.
+    package var isUser = false
+    /// When the token of the calling service expires.
     package var expires: Instant?
     /// The user to whom new tokens are attributed: the caller, or whoever created its token.
     package var creator: String
@@ -57,9 +59,10 @@ package struct Caller: Equatable, Sendable {
     /// Refuses a caller who may not take the runs of the app `name`.
     ///
     /// A worker reports a run's outcome and the inputs of the jobs after it. So this requires a
-    /// token for that app, or permission to edit the job anyway.
+    /// service's token for that app, or permission to edit the job anyway.
     package func requireWorkerAccess(of name: String) throws(Problem) {
-        let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
+        let isServiceOfApp = app != nil && !isUser && role != .reader
+        let isAllowed = (app ?? name) == name && (isServiceOfApp || may(.editJob))
         guard !isAllowed else { return }
         throw Problems.apps.tokenNotForWorker(self.name, name.sanitized)
     }

@@ -16,6 +16,7 @@ package struct ProviderUser: Equatable, Sendable {
     /// The user's lowercased mail address, if the provider reports it as unverified.
     package var unverifiedAddress: String?
     package var roles: [String: Role] = [:]
+    package var apps: [String: String] = [:]
     package var clusterRole: Role?
 
     package init(subject: String, name: String) {
@@ -31,6 +32,7 @@ package struct ProviderUser: Equatable, Sendable {
         user.subject = subject
         user.mail = mail
         user.roles = roles
+        user.apps = apps.filter { roles[$0.key] != nil }
         user.clusterRole = clusterRole
         return user
     }

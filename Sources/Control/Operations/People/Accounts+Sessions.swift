@@ -8,7 +8,7 @@ extension Accounts {
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
     /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
     /// sign-in.
-    private static let providerSessionLifetime = Duration.seconds(12 * 3_600)
+    static let providerSessionLifetime = Duration.seconds(12 * 3_600)
 
     private static let wrongPassword = Problems.people.passwordWrong()
     private static let spentLink = Problems.people.linkSpent()
@@ -66,7 +66,7 @@ extension Accounts {
             guard hash != nil else { return link.issuer }
             state.login.password = hash
             state.login.passwordIssuer = link.issuer
-            state.login.sessions = []
+            state.login.end()
             return link.issuer
         }
     }
@@ -102,21 +102,21 @@ extension Accounts {
         }
     }
 
-    /// Ends the session `id` of an account, or all of them.
+    /// Ends the session or personal token `id` of an account, or all of them.
     package func signOut(
         _ account: Account,
         session id: String?,
         by source: AuditSource
     ) async throws(Problem) {
         try await change(account, "session.delete", by: source) { state in
-            if let id, !state.login.sessions.contains(where: { $0.id == id }) {
+            if let id, state.login.credential(id) == nil {
                 throw Problems.people.noSuchSession(id.sanitized)
             }
-            state.login.sessions.removeAll { id == nil || $0.id == id }
+            state.login.end { id == nil || $0.id == id }
         }
     }
 
-    /// Changes the password of the user in `source`, and ends all their sessions except `session`.
+    /// Changes the password of the user in `source`, and ends their other sessions and personal tokens.
     package func changePassword(
         of source: AuditSource,
         from old: String,
@@ -128,7 +128,7 @@ extension Accounts {
         try await change(.user(source.name), "user.password", by: source) { state in
             guard state.login.password == before else { throw Self.wrongPassword }
             (state.login.password, state.login.link) = (after, nil)
-            state.login.sessions.removeAll { $0.id != session }
+            state.login.end { $0.id != session }
         }
     }
 }

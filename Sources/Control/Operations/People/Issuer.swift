@@ -40,13 +40,3 @@ enum Issuer: Equatable, Sendable {
         }
     }
 }
-
-extension User {
-    fileprivate func hasRights(beyond other: Self) -> Bool {
-        func isNew(_ role: Role, beside held: [Role?]) -> Bool {
-            held.compactMap(\.self).allSatisfy { $0 < role }
-        }
-        return clusterRole.map { isNew($0, beside: [other.clusterRole]) } == true
-            || roles.contains { isNew($0.value, beside: [other.roles[$0.key], other.clusterRole]) }
-    }
-}

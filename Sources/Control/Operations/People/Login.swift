@@ -4,7 +4,7 @@ package import API
 package import Fields
 internal import Manifests
 internal import Sealing
-internal import Vocabulary
+package import Vocabulary
 
 /// The owner of a login.
 package enum Account: Equatable, Sendable {
@@ -47,22 +47,31 @@ package struct LoginSecret: Sendable {
     package var id: String { Hashing.digest(Array(text.utf8)).description }
 }
 
-/// An account's password, and its unexpired link and sessions.
+/// An account's password, and its unexpired link, sessions and personal tokens.
 package struct Login: Sendable {
-    /// A session, or a link that opens one.
+    /// A session, a link that opens one, or a personal token.
     package struct Credential: Equatable, Sendable {
         /// The hash of the session's cookie, or of the link's code.
         package private(set) var id: String
         private(set) var created: Instant
-        private(set) var expires: Instant
+        package private(set) var expires: Instant
         private(set) var issuer: Issuer
         /// The IP address from which the session was opened.
         var address = ""
-        /// The user agent that opened the session.
+        /// The user agent that opened the session, or the token's name.
         var browser = ""
+        /// The highest role that a personal token has.
+        package internal(set) var role: Role?
 
-        package var view: SessionView {
+        /// A credential that was obtained with this one, and so could be held by the same issuer.
+        func derived(_ id: String, from start: Instant, until end: Instant) -> Self {
+            Self(id: id, created: start, expires: end, issuer: issuer)
+        }
+
+        package func view(asToken isToken: Bool) -> SessionView {
             var view = SessionView()
+            view.isToken = isToken
+            view.role = role.map(OpenEnum.init)
             view.id = id
             view.created = created
             view.expires = expires
@@ -72,7 +81,7 @@ package struct Login: Sendable {
         }
     }
 
-    /// The maximum number of sessions per account; one more evicts the oldest.
+    /// The maximum number of sessions per account, beyond which the oldest ends, and of tokens.
     static let sessionLimit = 20
 
     /// The password's hash.
@@ -82,13 +91,28 @@ package struct Login: Sendable {
     var link: Credential?
     /// Oldest first.
     package internal(set) var sessions: [Credential] = []
+    package internal(set) var tokens: [Credential] = []
 
     private init() {}
 
     init(_ value: Value?, at now: Instant) {
         self.init(lenient: value ?? .null)
         if let expires = link?.expires, expires <= now { link = nil }
-        sessions.removeAll { $0.expires <= now }
+        end { $0.expires <= now }
+    }
+
+    /// The sessions, and then the personal tokens.
+    package var views: [SessionView] {
+        sessions.map { $0.view(asToken: false) } + tokens.map { $0.view(asToken: true) }
+    }
+
+    /// The session or personal token `id`.
+    func credential(_ id: String?) -> Credential? { (sessions + tokens).first { $0.id == id } }
+
+    /// Ends the sessions and personal tokens for which `isEnded` is true.
+    mutating func end(where isEnded: (Credential) -> Bool = { _ in true }) {
+        sessions.removeAll(where: isEnded)
+        tokens.removeAll(where: isEnded)
     }
 
     /// Whether the account has neither a password nor a sign-in link.
@@ -96,7 +120,7 @@ package struct Login: Sendable {
 
     /// Revokes credentials whose issuer may not act as `user` after the change from `former`.
     ///
-    /// - Returns: Which of `password`, `link` and `sessions` were revoked.
+    /// - Returns: Which of `password`, `link`, `sessions` and `tokens` were revoked.
     mutating func restrict(to user: User, formerly former: User) -> [String] {
         func isRevoked(_ issuer: Issuer) -> Bool { !issuer.mayActAs(user, formerly: former) }
         var revoked: [String] = []
@@ -108,10 +132,9 @@ package struct Login: Sendable {
             link = nil
             revoked.append("link")
         }
-        if sessions.contains(where: { isRevoked($0.issuer) }) {
-            sessions.removeAll { isRevoked($0.issuer) }
-            revoked.append("sessions")
-        }
+        if sessions.contains(where: { isRevoked($0.issuer) }) { revoked.append("sessions") }
+        if tokens.contains(where: { isRevoked($0.issuer) }) { revoked.append("tokens") }
+        end { isRevoked($0.issuer) }
         return revoked
     }
 
@@ -129,7 +152,9 @@ extension Login: Document {
             Field(stored: "password_issuer", \.passwordIssuer, Issuer.format),
             Field(stored: "link", \.link, .document),
             Field(stored: "sessions", \.sessions, .list(of: .document, count: .max)),
-        ].map(\.alwaysEncoded)
+        ].map(\.alwaysEncoded) + [
+            Field(stored: "tokens", \.tokens, .list(of: .document, count: .max))
+        ]
     )
 }
 
@@ -144,7 +169,7 @@ extension Login.Credential: Document {
             Field(stored: "issuer", \.issuer, Issuer.format),
             Field(stored: "address", \.address, .anyText),
             Field(stored: "browser", \.browser, .anyText),
-        ].map(\.alwaysEncoded)
+        ].map(\.alwaysEncoded) + [Field(stored: "role", \.role, User.roleFormat)]
     )
 }
 

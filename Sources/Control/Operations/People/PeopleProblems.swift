@@ -17,6 +17,24 @@ package final class PeopleProblems: Catalogue {
             expire
             """
     )
+    package let personalTokenTooLong = ProblemType<Instant>(
+        "personal-token-too-long",
+        .notAllowed,
+        "Your sign-in expires at {end}, and a personal token cannot last longer than that.",
+        hint: "use a shorter --ttl, or ask an admin for the token of a service"
+    )
+    package let tooManyPersonalTokens = ProblemType<Int>(
+        "too-many-personal-tokens",
+        .quota,
+        "You have {limit} personal tokens, which is the limit.",
+        hint: "End one on your account's page in the console, or with rota token rm --personal ID"
+    )
+    package let loginEnded = PlainProblemType(
+        "login-ended",
+        .notSignedIn,
+        "This code is wrong, has expired, or was already used.",
+        hint: "Get a new one: rota login"
+    )
     package let tokenNamedByName = ProblemType<String, String>(
         "token-named-by-name",
         .notFound,

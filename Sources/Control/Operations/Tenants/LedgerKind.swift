@@ -96,6 +96,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case userTurn = "local/users"
     case user = "user/"
     case login = "login/"
+    case pendingLogin = "local/pending-login/"
     /// A credential with which hosts join; backups omit it, since it names this cluster's masters.
     case joinToken = "local/join-token/"
     case tokenUse = "token-use/"
@@ -167,7 +168,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
             .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile,
-            .joinToken, .payloadDefault, .peerList, .tenantIsolation:
+            .joinToken, .payloadDefault, .peerList, .tenantIsolation, .pendingLogin:
             .cluster
         }
     }

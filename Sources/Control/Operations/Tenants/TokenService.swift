@@ -7,7 +7,7 @@ package import Manifests
 package import Sealing
 package import Vocabulary
 
-/// Creates, lists and revokes API tokens.
+/// Creates, lists and revokes the tokens of services, which outlive their creators.
 package struct TokenService: OperationService {
     package let editor: Editor
 
@@ -51,22 +51,22 @@ package struct TokenService: OperationService {
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
-    /// The unexpired tokens in ``list(of:as:)`` that the user `name` created.
-    func tokens(createdBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
-        try await list(as: caller).filter { record in
-            guard let scope = TokenScope(record) else { return false }
+    /// The unexpired tokens in ``list(of:as:)`` that the user `name` created and that `isSelected`.
+    ///
+    /// If `policy` says so, they are revoked in one commit.
+    func tokens(
+        createdBy name: String,
+        _ policy: UserTokens,
+        as caller: Caller,
+        where isSelected: (TokenScope) -> Bool = { _ in true }
+    ) async throws(Problem) -> [ObjectRecord] {
+        let tokens = try await list(as: caller).filter { record in
+            guard let scope = TokenScope(record), isSelected(scope) else { return false }
             return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
         }
-    }
-
-    /// Revokes the unexpired tokens that the user `name` created in one commit, and returns them.
-    func removeTokens(
-        createdBy name: String,
-        as caller: Caller
-    ) async throws(Problem) -> [ObjectRecord] {
-        let tokens = try await tokens(createdBy: name, as: caller)
-        let edits = tokens.map { Editor.delete($0) }
-        if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+        if policy == .revoked, !tokens.isEmpty {
+            _ = try await editor.change(tokens.map { Editor.delete($0) }, as: caller, .once)
+        }
         return tokens
     }
 

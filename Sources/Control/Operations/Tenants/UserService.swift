@@ -1,6 +1,7 @@
 // User administration.
 
 package import API
+internal import Gossip
 internal import LockLease
 package import Manifests
 package import Vocabulary
@@ -8,9 +9,11 @@ package import Vocabulary
 /// A user after a change of their roles.
 package struct ChangedUser: Sendable {
     package let user: User
+    /// The tokens of services that the user created with rights that they no longer have.
+    package var tokens: [ObjectRecord] = []
     /// Whether the change left the user as they were.
     package let isUnchanged: Bool
-    /// Which of `password`, `link` and `sessions` the change revoked.
+    /// Which of `password`, `link`, `sessions` and `tokens` the change revoked.
     ///
     /// They are revoked if they stem from a sign-in link created by a tenant's admin, who could
     /// otherwise use them to gain the user's new rights outside that tenant.
@@ -19,7 +22,7 @@ package struct ChangedUser: Sendable {
     package let code: LoginSecret?
 }
 
-/// Whether removing a user also revokes the tokens they created.
+/// Whether taking rights from a user also revokes the tokens of services that they created.
 package enum UserTokens: Sendable { case kept, revoked }
 
 /// Creates, changes and removes users.
@@ -44,11 +47,11 @@ package struct UserService: OperationService {
     package func user(
         _ name: String,
         as caller: Caller
-    ) async throws(Problem) -> (user: User, sessions: [Login.Credential]) {
+    ) async throws(Problem) -> (user: User, sessions: [API.SessionView]) {
         try caller.require(.manageUsers)
         let state = try await accounts.state(of: .user(name))
         let user = try caller.visible(state.user, name)
-        return (caller.view(user), caller.canManage(user) ? state.login.sessions : [])
+        return (caller.view(user), caller.canManage(user) ? state.login.views : [])
     }
 
     /// Creates a user, a reader by default, and returns them with their invitation code.
@@ -58,8 +61,11 @@ package struct UserService: OperationService {
     ) async throws(Problem) -> (user: User, code: LoginSecret) {
         try caller.require(.manageUsers)
         let blank = try User(name: request.name)
-        var user = try request.fields.applied(to: blank, in: caller.tenant, zones: editor.zones)
-        if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
+        var fields = request.fields
+        if (fields.role ?? nil) == nil, (fields.clusterRole ?? nil) == nil {
+            fields.role = OpenEnum(.reader)
+        }
+        let user = try applying(fields, to: blank, caller)
         if !caller.canManage(user) { try caller.require(.governAccess) }
         return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
             state in
@@ -77,26 +83,57 @@ package struct UserService: OperationService {
     package func update(
         _ name: String,
         _ patch: UserChangeRequest,
+        tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
+        let (former, present, answer) = try await commit(patch, to: name, caller)
+        guard former.hasRights(beyond: present) || tokenPolicy == .revoked else { return answer }
+        let tokens = try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
+            present.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
+        }
+        return modified(answer) { $0.tokens = tokens }
+    }
+
+    private func applying(
+        _ patch: UserChangeRequest,
+        to user: User,
+        _ caller: Caller
+    ) throws(Problem) -> User {
+        if case .some(.some) = patch.app {
+            try editor.requireSupport(
+                for: .personalAccess,
+                "a role that is limited to an app",
+                of: user.name
+            )
+        }
+        return try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
+    }
+
+    private func commit(
+        _ patch: UserChangeRequest,
+        to name: String,
+        _ caller: Caller
+    ) async throws(Problem) -> (former: User, present: User, answer: ChangedUser) {
         let onlyRole = patch.changesOnlyRole
         return try await change(name, "user.update", isRoleOnly: onlyRole, caller) { user, state in
-            let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
+            let changed = try applying(patch, to: user, caller)
             if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
             if user.subject != nil { throw Problems.people.userOfProvider(name) }
             state.user = changed
-            let isLockedOut = state.revoked.contains { $0 != "sessions" } && state.login.isLocked
+            let isLockedOut =
+                state.revoked.contains { ["password", "link"].contains($0) } && state.login.isLocked
             let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty
             var code: LoginSecret?
             if isLockedOut, hasRole, caller.canManage(changed) {
                 code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
             }
-            return ChangedUser(
+            let answer = ChangedUser(
                 user: caller.view(changed),
                 isUnchanged: changed == user,
                 revoked: state.revoked,
                 code: code
             )
+            return (user, changed, answer)
         }
     }
 
@@ -121,15 +158,16 @@ package struct UserService: OperationService {
             // Revoke first, so that the request can be repeated if this master dies between the
             // steps.
             try caller.require(.manageUsers)
-            let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
-            try caller.requireCanManage(user)
-            revoked = try await tokenService.removeTokens(createdBy: name, as: caller)
+            let user = try await accounts.state(of: .user(name)).user.flatMap {
+                caller.canSee($0) ? $0 : nil
+            }
+            if let user { try caller.requireCanManage(user) }
+            revoked = try await tokenService.tokens(createdBy: name, .revoked, as: caller)
+            // The user has left before, and only the tokens were left to remove.
+            if user == nil, !revoked.isEmpty { return revoked }
         }
         try await change(name, "user.delete", caller) { _, state in state.user = nil }
-        if tokenPolicy == .kept {
-            return try await tokenService.tokens(createdBy: name, as: caller)
-        }
-        return try await revoked + tokenService.removeTokens(createdBy: name, as: caller)
+        return try await revoked + tokenService.tokens(createdBy: name, tokenPolicy, as: caller)
     }
 
     /// The code of a new link, by which a user signs in once and chooses a password.
@@ -140,10 +178,11 @@ package struct UserService: OperationService {
         }
     }
 
-    /// Ends all sessions of a user, and their link.
+    /// Ends all sessions and personal tokens of a user, and their link.
     package func signOut(user name: String, as caller: Caller) async throws(Problem) {
         try await change(name, "session.delete", caller) { _, state in
-            (state.login.sessions, state.login.link) = ([], nil)
+            state.login.end()
+            state.login.link = nil
         }
     }
 
@@ -192,6 +231,10 @@ extension Caller {
 
     /// The user without their roles in tenants that the caller may not see.
     fileprivate func view(_ user: User) -> User {
-        modified(user) { $0.roles = user.roles.filter { may(.governAccess) || $0.key == tenant } }
+        guard !may(.governAccess) else { return user }
+        return modified(user) {
+            $0.roles = user.roles.filter { $0.key == tenant }
+            $0.apps = user.apps.filter { $0.key == tenant }
+        }
     }
 }

@@ -12,7 +12,7 @@ extension Endpoints {
     )
     package static let sessions = GetEndpoint<Nothing, Nothing, SessionListing>(
         "/v1/sessions",
-        "Lists the caller's sessions"
+        "Lists the caller's sessions and personal tokens"
     )
     package static let signOut = Endpoint<Nothing, SignOutQuery, Nothing, Nothing>(
         method: .delete,
@@ -23,7 +23,7 @@ extension Endpoints {
     package static let endSession = Endpoint<String, Nothing, Nothing, Nothing>(
         method: .delete,
         "/v1/sessions/{id}",
-        "Ends one of the caller's sessions",
+        "Ends one of the caller's sessions or personal tokens",
         statuses: [204]
     )
     package static let linkSession = Endpoint<Nothing, Nothing, Nothing, LinkView>(
@@ -56,7 +56,7 @@ extension Endpoints {
 /// All sessions of one account.
 package typealias SessionListing = Listing<SessionView, Nothing>
 
-/// A browser's session.
+/// A browser's session, or a personal token.
 package struct SessionView: PayloadStruct {
     static let exampleID: Value = "c07b5e91d3a24f68b1e9047a5d2c83f6"
 
@@ -65,6 +65,9 @@ package struct SessionView: PayloadStruct {
     package var expires = Instant.epoch
     package var address = ""
     package var browser = ""
+    package var isToken = false
+    package var role: OpenEnum<Role>?
+    package var text: String?
 
     package static let table = FieldTable<Self>([
         .always(
@@ -81,7 +84,20 @@ package struct SessionView: PayloadStruct {
             "The address from which the user signed in.",
             as: "192.0.2.7"
         ),
-        .always("browser", \.browser, "The browser's self-reported name.", as: "Firefox"),
+        .always(
+            "browser",
+            \.browser,
+            "The browser's self-reported name, or the token's name.",
+            as: "Firefox"
+        ),
+        .defaulted("personal_token", \.isToken, "True for a personal token."),
+        .optional("role", \.role, "The highest role that a personal token has."),
+        .optional(
+            "token",
+            \.text,
+            "A personal token, only when it is created.",
+            as: "rota_TOKEN~ada"
+        ),
     ])
 }
 
@@ -118,7 +134,12 @@ package struct CallerView: PayloadStruct {
         ],
         .fields(of: \.rights),
         [
-            .always("app", \.app, "For a token: the application that it is limited to.", as: .null),
+            .always(
+                "app",
+                \.app,
+                "The app that the caller is limited to in that tenant.",
+                as: .null
+            ),
             .always("expires", \.expires, "For a token: when it expires."),
             .always(
                 "session",

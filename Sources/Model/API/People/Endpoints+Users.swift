@@ -32,12 +32,16 @@ extension Endpoints {
         "/v1/users/{user}",
         "Shows a user with their sessions"
     )
-    package static let changeUser = Endpoint<String, Nothing, UserChangeRequest, UserView>(
+    package static let changeUser = Endpoint<
+        String, TokenRevocationQuery, UserChangeRequest, UserView
+    >(
         method: .patch,
         "/v1/users/{user}",
         "Changes a user; null removes a field or a role"
     )
-    package static let removeUser = Endpoint<String, UserRemovalQuery, Nothing, RemovedUserView>(
+    package static let removeUser = Endpoint<
+        String, TokenRevocationQuery, Nothing, RemovedUserView
+    >(
         method: .delete,
         "/v1/users/{user}",
         "Removes a user, and lists the tokens that they created"
@@ -62,17 +66,25 @@ package typealias UserListing = Listing<UserView, Nothing>
 /// The roles of a user or token, inlined into the enclosing response.
 package struct RightsView: PayloadStruct {
     package var roles: [String: OpenEnum<Role>] = [:]
+    package var apps: [String: String] = [:]
     package var clusterRole: OpenEnum<Role>?
 
     package init() {}
 
-    package init(roles: [String: Role], clusterRole: Role?) {
+    package init(roles: [String: Role], apps: [String: String] = [:], clusterRole: Role?) {
+        self.apps = apps
         self.roles = roles.mapValues(OpenEnum.init)
         self.clusterRole = clusterRole.map(OpenEnum.init)
     }
 
     package static let table = FieldTable<Self>([
         .always("roles", \.roles, "The role in each tenant.", as: ["shop": "operator"]),
+        .defaulted(
+            "apps",
+            \.apps,
+            "For each tenant in which a user's role is limited to an app, that app.",
+            as: ["shop": "billing"]
+        ),
         .always(
             "cluster_role",
             \.clusterRole,
@@ -93,6 +105,7 @@ package struct UserView: PayloadStruct {
     package var link: String?
     package var sessions: [Encoded<SessionView>]?
     package var ended: [String] = []
+    package var tokens: [TokenView] = []
     package var isUnchanged = false
 
     package init() {}
@@ -102,7 +115,7 @@ package struct UserView: PayloadStruct {
         mail = user.mail
         language = user.language
         zone = user.zone
-        rights = RightsView(roles: user.roles, clusterRole: user.clusterRole)
+        rights = RightsView(roles: user.roles, apps: user.apps, clusterRole: user.clusterRole)
         subject = user.subject
     }
 
@@ -133,14 +146,23 @@ package struct UserView: PayloadStruct {
                 "A new single-use sign-in link.",
                 as: LinkView.address
             ),
-            .optional("sessions", \.sessions, "The user's open sessions; omitted in lists."),
+            .optional(
+                "sessions",
+                \.sessions,
+                "The user's sessions and personal tokens; omitted in lists."
+            ),
             .defaulted(
                 "ended",
                 \.ended,
-                "The credentials (`password`, `link`, `sessions`) that were revoked when "
-                    + "the user gained permissions, in case someone less privileged had set them "
-                    + "up.",
+                "The credentials (`password`, `link`, `sessions`, `tokens`) that the change has "
+                    + "revoked, since a tenant's admin may have set them up.",
                 as: ["link"]
+            ),
+            .defaulted(
+                "tokens",
+                \.tokens,
+                "After a role was lowered: the tokens of services that the user created, and now "
+                    + "could not, whether revoked or not."
             ),
             .defaulted("unchanged", \.isUnchanged, "True if the request changed nothing."),
         ]
@@ -159,8 +181,8 @@ package struct LinkView: PayloadStruct {
     ])
 }
 
-/// Selects whether removing a user also revokes their tokens.
-package struct UserRemovalQuery: PayloadStruct {
+/// Selects whether taking rights from a user also revokes the tokens of services that they created.
+package struct TokenRevocationQuery: PayloadStruct {
     package var revokesTokens = false
 
     package static let table = FieldTable<Self>([

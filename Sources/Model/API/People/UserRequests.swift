@@ -63,6 +63,7 @@ package struct ProfileRequest: PayloadStruct {
 package struct UserChangeRequest: PayloadStruct {
     package var profile = ProfileRequest()
     package var role: OpenEnum<Role>??
+    package var app: String??
     package var clusterRole: OpenEnum<Role>??
 
     /// Whether the request changes at most the role in one tenant.
@@ -70,7 +71,7 @@ package struct UserChangeRequest: PayloadStruct {
 
     /// Returns `user` with these changes applied; ``role`` applies to `tenant`.
     ///
-    /// - Throws: A problem if the time zone is not in `zones`.
+    /// - Throws: A problem if the time zone is not in `zones`, or an app would limit nothing.
     package func applied(
         to user: User,
         in tenant: String,
@@ -79,6 +80,12 @@ package struct UserChangeRequest: PayloadStruct {
         var user = try profile.applied(to: user, zones: zones)
         if let role { user.roles[tenant] = role?.known }
         if let clusterRole { user.clusterRole = clusterRole?.known }
+        if user.roles[tenant] == nil { user.apps[tenant] = nil }
+        if let app { user.apps[tenant] = app }
+        guard
+            user.apps.isEmpty
+                || user.clusterRole == nil && user.apps.keys.allSatisfy(user.roles.keys.contains)
+        else { throw .field(Self.name(of: \.app), Reasons.requests.appNeedsTenantRole()) }
         return user
     }
 
@@ -90,6 +97,15 @@ package struct UserChangeRequest: PayloadStruct {
                 \.role,
                 "The user's role in the request's tenant.",
                 format: roles.orNull
+            ),
+            .optional(
+                "app",
+                \.app,
+                "Limits that role to the jobs named `APP` or `APP/…`.",
+                as: "billing",
+                format: Format.text(bytes: 127).only("a-z, 0-9 and . _ / -") {
+                    ObjectKey.isValid(name: $0)
+                }.orNull
             ),
             .optional(
                 "cluster_role",

@@ -28,6 +28,10 @@ package final class RequestReasons: Catalogue {
         "backup-token-needs-cluster",
         "a backup token is for all tenants and no app; add --cluster, or set the tenant to *"
     )
+    package let appNeedsTenantRole = PlainSentence(
+        "app-needs-tenant-role",
+        "an app limits a role in one tenant; give such a role, and no cluster role"
+    )
     package let workerTokenNeedsApp = PlainSentence(
         "worker-token-needs-app",
         "a worker token is limited to one app of one tenant; specify both"

@@ -1,0 +1,258 @@
+import Documents
+import HTTPClient
+import LockLease
+import MemberAPI
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+@Suite(.tags(.integration))
+struct `A personal token` {
+    /// A login as the command line sees it.
+    private struct Login {
+        let yard: ClusterYard
+        let begun: Value
+
+        init(_ yard: ClusterYard) async throws {
+            self.yard = yard
+            begun = try await Browser(yard).send("POST", "/v1/logins", ["name": "<b>laptop"])
+                .document
+        }
+
+        var page: String { "/device?code=" + begun.text("code") }
+
+        func check(secret: Value? = nil) async throws -> HTTPClientResponse {
+            let proof: Value = [
+                "code": begun["code"] ?? .null, "secret": secret ?? begun["secret"] ?? .null,
+            ]
+            return try await Browser(yard).send("POST", "/v1/logins:check", proof)
+        }
+
+        func approve(in browser: Browser) async throws -> Int {
+            try await browser.submit(page, ["approve": "1"]).status
+        }
+    }
+
+    private func role(of token: String, _ yard: ClusterYard) async throws -> String {
+        let me = try await yard.ask("GET", "/v1/whoami?tenant=shop", token: token)
+        return me.status == 200 ? me.document["role"]?.string ?? "none" : "\(me.status)"
+    }
+
+    @Test func `comes from a login that its user approves once, with a password`() async throws {
+        let yard = try await ClusterYard()
+        let other = try await Browser(yard, as: ["name": "eve"])
+        _ = try await Browser(yard, as: ["name": "ada", "role": "editor"], in: "shop")
+        let (login, ada) = (try await Login(yard), Browser(yard))
+        #expect(try await ada.send("GET", login.page).text.contains("current-password"))
+        _ = try await login.approve(in: ada)
+        let signedIn = try await ada.submit(
+            login.page,
+            ["name": "ada", "password": Browser.password]
+        )
+        #expect(signedIn.header("location") == login.page)
+        let question = try await ada.send("GET", login.page.lowercased()).text
+        #expect(
+            question.contains("as ada") && question.contains("127.0.0.1")
+                && !question.contains("<b>laptop")
+        )
+        ada.headers["Sec-Fetch-Site"] = "cross-site"
+        #expect(try await login.approve(in: ada) == 403)
+        ada.headers["Sec-Fetch-Site"] = "same-origin"
+        #expect(try await login.check().document["token"] == .null)
+
+        #expect(try await [login.approve(in: ada), login.approve(in: other)] == [200, 401])
+        #expect(try await login.check(secret: Login(yard).begun["secret"]).status == 401)
+        let token = try await login.check().document.text("token")
+        let job: Value = ["name": "mine", "spec": ["shell": "true"]]
+        #expect(try await yard.ask("POST", "/v1/jobs", job, token: token).status == 201)
+        let entry = try await yard.ask("GET", "/v1/audit?subject=mine").document.items("items")[0]
+        #expect(entry["by"] == "ada" && entry.text("via").hasPrefix("token "))
+        let link = try await yard.ask("POST", "/v1/sessions:link", token: token).document.text(
+            "link"
+        )
+        #expect(!link.contains("code"), "a link would let it choose a password")
+        try await yard.end()
+    }
+
+    @Test func `comes from single sign-on, and lasts no longer than its session would`()
+        async throws
+    {
+        let provider = try FakeProvider()
+        let yard = try await provider.yard("--oidc-role", "dev=editor@shop:billing")
+        let (login, browser) = (try await Login(yard), Browser(yard))
+        let start = "/sso?login=" + login.begun.text("code")
+        #expect(try await browser.send("GET", login.page).text.contains(start))
+        let back = try await provider.signIn(
+            browser,
+            ["preferred_username": "ada", "groups": ["dev"]],
+            from: start
+        )
+        #expect(back.header("refresh") == "0; url=" + login.page)
+        #expect(try await login.approve(in: browser) == 200)
+        let token = try await login.check().document.text("token")
+        let me = try await yard.ask("GET", "/v1/whoami", token: token).document
+        #expect(me["role"] == "editor" && me["app"] == "billing")
+        #expect(
+            try #require(me["expires"]?.instant) <= yard.master.context.clock.now
+                + .seconds(12 * 3_600)
+        )
+        try await provider.signIn(Browser(yard), ["groups": ["dev", "ops"]])
+        #expect(try await yard.ask("GET", "/v1/whoami", token: token).document["app"] == .null)
+        try await provider.signIn(Browser(yard), ["groups": []])
+        #expect(try await role(of: token, yard) == "none")
+        try await yard.end()
+    }
+
+    @Test func `is not given for an expired code, a guessed one, or an old session`() async throws {
+        let yard = try await ClusterYard()
+        let ada = try await Browser(yard, as: ["name": "ada"])
+        func age(_ key: String, by change: (Value) -> Value) async throws {
+            let stored = try JSON.parse(try #require(try await yard.store.ledger(key)))
+            try await yard.store.post([.put(key, JSON.bytes(change(stored)))])
+        }
+        let past = Value.of(yard.master.context.clock.now - .seconds(601))
+        let (expired, waiting) = (try await Login(yard), try await Login(yard))
+        try await age("local/pending-login/" + expired.begun.text("code").replacing("-", with: ""))
+        {
+            $0.with(["expires": past])
+        }
+        #expect(try await [expired.approve(in: ada), expired.check().status] == [401, 401])
+
+        let eve = try await Browser(yard, as: ["name": "eve"])
+        var guesses = 0
+        while try await eve.send("GET", "/device?code=BBBBBBBB").status == 401, guesses < 100 {
+            guesses += 1
+        }
+        #expect(guesses < 20)
+        var logins = 0
+        while try await Login(yard).begun["secret"] != nil, logins < 100 { logins += 1 }
+        #expect(logins < 50)
+
+        try await age("login/ada") { login in
+            login.with([
+                "sessions": .array(login.items("sessions").map { $0.with(["created": past]) })
+            ])
+        }
+        _ = try await waiting.approve(in: ada)
+        #expect(try await waiting.check().document["token"] == .null)
+        try await yard.end()
+    }
+
+    @Test func `has at most its user's present role, and ends with the account`() async throws {
+        let yard = try await ClusterYard()
+        let ada = try await Browser(yard, as: ["name": "ada", "role": "editor"], in: "shop")
+        let token = try await ada.personalToken()
+        func derive(
+            _ body: Value,
+            from parent: String
+        ) async throws -> (status: Int, document: Value) {
+            try await yard.ask("POST", "/v1/whoami/tokens", body, token: parent)
+        }
+        let limited = try await derive(["role": "operator"], from: token).document.text("token")
+        let child = try await derive(["role": "admin"], from: limited).document.text("token")
+        #expect(try await derive(["ttl": "90d"], from: token).status == 403)
+        for (given, expected): (Value, [String]) in [
+            ("admin", ["admin", "operator", "operator"]),
+            ("reader", ["reader", "reader", "reader"]),
+            (.null, ["none", "none", "none"]),
+        ] {
+            _ = try await yard.ask("PATCH", "/v1/users/ada?tenant=shop", ["role": given])
+            var found: [String] = []
+            for held in [token, limited, child] { found.append(try await role(of: held, yard)) }
+            #expect(found == expected)
+        }
+        _ = try await yard.ask("DELETE", "/v1/users/ada")
+        _ = try await Browser(yard, as: ["name": "ada", "role": "admin"], in: "shop")
+        #expect(try await role(of: token, yard) == "401")
+        try await yard.end()
+    }
+
+    @Test func `ends with its user's sessions, and when the inviting admin could gain by it`()
+        async throws
+    {
+        let yard = try await ClusterYard()
+        let admin = try await yard.token(tenant: "shop", role: .admin)
+        let ada = Browser(yard)
+        _ = try await ada.accept(
+            yard.ask("POST", "/v1/users", ["name": "ada"], token: admin).document.text("link")
+        )
+        let first = try await ada.personalToken()
+        _ = try await yard.ask("DELETE", "/v1/users/ada/sessions")
+        _ = try await ada.signIn("ada")
+        let second = try await ada.personalToken()
+        #expect(try await [role(of: first, yard), role(of: second, yard)] == ["401", "reader"])
+        let joined = try await yard.ask("PATCH", "/v1/users/ada?tenant=bank", ["role": "admin"])
+        #expect(joined.document.texts("ended").contains("tokens"))
+        #expect(try await role(of: second, yard) == "401")
+        try await yard.end()
+    }
+
+    @Test func `leaves the tokens of services, which are listed when a role is lowered`()
+        async throws
+    {
+        try await Desk.with { desk in
+            let yard = desk.yard
+            let lead = try await Browser(yard, as: ["name": "lead", "role": "admin"], in: "shop")
+                .personalToken()
+            func create(_ name: Value, with token: String) async throws -> String {
+                let made = try await yard.ask(
+                    "POST",
+                    "/v1/tokens",
+                    ["name": name, "role": "admin"],
+                    token: token
+                )
+                #expect(made.document["expires"] == .null)
+                return made.document.text("token")
+            }
+            let direct = try await create("direct", with: lead)
+            let indirect = try await create("indirect", with: direct)
+            #expect(
+                await !desk.done("user set lead --mail lead@example.org").errors.contains("direct")
+            )
+            for change in ["--app billing", "--role reader", "--role none"] {
+                let notes = await desk.done("user set lead --tenant shop \(change)").errors
+                #expect(
+                    notes.contains(" direct, admin in shop") && notes.contains(" indirect, admin"),
+                    "\(change)"
+                )
+            }
+            #expect(try await role(of: indirect, yard) == "admin")
+            let admin = try await yard.token(tenant: "shop", role: .admin)
+            let removal = try await yard.ask(
+                "DELETE",
+                "/v1/users/lead?revoke_tokens=1",
+                token: admin
+            )
+            #expect(removal.document.items("tokens").count == 2)
+            #expect(
+                try await [role(of: direct, yard), role(of: indirect, yard)] == ["401", "401"]
+            )
+
+            await desk.done("user set lead --tenant shop --role admin")
+            let again = try await create("again", with: lead)
+            await desk.done("user set lead --tenant shop --role editor --revoke-tokens")
+            #expect(try await [role(of: again, yard), role(of: lead, yard)] == ["401", "editor"])
+        }
+    }
+
+    @Test func `of a user who is limited to an app is stored where earlier releases see no role`()
+        async throws
+    {
+        let yard = try await ClusterYard()
+        _ = try await yard.ask(
+            "POST",
+            "/v1/users",
+            ["name": "ada", "role": "operator", "app": "billing"]
+        )
+        let stored = try JSON.parse(try #require(try await yard.store.ledger("user/ada")))
+        #expect(stored["roles"] == [:] && stored["limited"]?["default"]?["app"] == "billing")
+        for wrong: Value in [
+            ["cluster_role": "reader"], ["role": .null, "app": "billing"], ["app": "A B"],
+        ] {
+            #expect(try await yard.ask("PATCH", "/v1/users/ada", wrong).status == 422, "\(wrong)")
+        }
+        try await yard.end()
+    }
+}
