@@ -54,8 +54,8 @@ function standing({ name, state, draining, deadline, open_runs, troubles, troubl
     deadline && open_runs > 0 && h('small', t`Remaining runs will be killed at ${timeText(deadline)}`),
     (troubles_coded ?? troubles).map(trouble => h('small.bad', sentence(trouble))),
     findings
-      .filter(({ member, detail_coded }) => member === name && SHARING.includes(detail_coded?.code ?? ''))
-      .map(({ detail_coded }) => h('small.line', icon('warning', t`Warning`), link(sentence(detail_coded), 'checks'))),
+      .flatMap(({ member, detail_coded }) => (member === name && detail_coded && SHARING.includes(detail_coded.code) ? [detail_coded] : []))
+      .map(detail => h('small.line', icon('warning', t`Warning`), link(sentence(detail), 'checks'))),
   ];
 }
 

@@ -33,6 +33,7 @@ OF_TOOLS = (
 )
 
 SLOWEST = (
+    *(f"test_app_access.py::test_a_command_ends_as_it_does_for_an_admin[billing/{job}]" for job in ("flaky", "slow")),
     "test_autoscaling.py",
     "test_chains.py::test_a_backfill_keeps_its_days_apart",
     "test_chains.py::test_an_approval_keeps_its_deadline_when_it_moves",

@@ -88,7 +88,7 @@ def test_no_answer_has_another_apps_names_or_data(two_apps: Cluster) -> None:
     today = days_ago(0)[:10]
     queries = {
         "/v1/stats": ["", f"day={today}"], "/v1/runs:search": [f"q={FOREIGN[:-1]}"], "/v1/runs": ["", "state=running", "filter=name:*"],
-        "/v1/jobs": ["", "sort=next", "limit=1", "tenant=*"], "/v1/load": ["minutes=60&count=48"], "/v1/events": [],
+        "/v1/jobs": ["", "sort=next", "limit=1", "tenant=*"], "/v1/load": ["minutes=60&n=48"], "/v1/events": [],
     }
     answered: set[str] = set()
     for url in cluster.url, cluster.url_of("n1"):
