@@ -2050,6 +2050,8 @@ declare namespace API {
     personal_token?: boolean;
     /** The highest role that a personal token has. */
     role?: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | 'backup';
+    /** The id of the token that created it, and with which it ends. */
+    parent?: string;
     /** A personal token, only when it is created. */
     token?: string;
   }

@@ -51,7 +51,7 @@ struct `The API` {
                     "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
                     "/v1/member/failures", "/v1/cluster/authority", "/v1/cluster/members:join",
                     "/v1/openapi.json", "/v1/messages/{id}/receipts/{token}",
-                    "/hooks/{owner}/{job}",
+                    "/hooks/{owner}/{job}", "/v1/logins", "/v1/logins:check",
                 ].contains(pattern) || route == "POST /v1/sessions"
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment

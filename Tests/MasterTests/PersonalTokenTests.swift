@@ -153,6 +153,15 @@ struct `A personal token` {
         let limited = try await derive(["role": "operator"], from: token).document.text("token")
         let child = try await derive(["role": "admin"], from: limited).document.text("token")
         #expect(try await derive(["ttl": "90d"], from: token).status == 403)
+        for (method, path, body): (String, String, Value?) in [
+            ("DELETE", "/v1/sessions?all=1", nil), ("PATCH", "/v1/whoami", ["language": "zh"]),
+        ] {
+            #expect(try await yard.send(method, path, body, token: limited).status == 403)
+        }
+        let leaked = try await derive([:], from: token).document.text("token")
+        let kept = try await derive([:], from: leaked).document.text("token")
+        #expect(try await yard.send("DELETE", "/v1/sessions", token: leaked).status == 204)
+        #expect(try await role(of: kept, yard) == "401")
         for (given, expected): (Value, [String]) in [
             ("admin", ["admin", "operator", "operator"]),
             ("reader", ["reader", "reader", "reader"]),

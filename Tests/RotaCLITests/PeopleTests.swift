@@ -34,7 +34,7 @@ import Testing
     func `says what tenants share, and how to separate them`(line: String) async {
         let fake = system(terminals: [])
         #expect(await fake.rota(line: line) == .done)
-        #expect(fake.errors.contains("host rule: tenant shpo user USER\n"))
+        #expect(fake.errors.contains("rota-node tenant add shpo\n"))
         #expect(fake.errors.contains("rota tenant set shpo running=NUMBER\n"))
     }
 
@@ -93,7 +93,7 @@ import Testing
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)
         })
         #expect(await fake.rota(line: "user set ada --cluster-role admin") == .done)
-        #expect(fake.errors.contains("someone less privileged set them up: password, sessions."))
+        #expect(fake.errors.contains("this change of roles: password, sessions."))
         #expect(fake.output.hasSuffix("\nhttp://m1/welcome\n"))
     }
 }

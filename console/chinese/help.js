@@ -232,8 +232,8 @@ export default {
     '在该渠道通知谁，默认使用渠道的 to。{{owner}} 是任务的负责人。',
   'Who is responsible for the job. Lists and policies can filter by it.': '任务的负责人。列表和告警策略可据此筛选。',
   'The people to mention in a chat.': '要在群聊中点名提醒的人。',
-  'The URL to request. After the host it is a template, which cannot use secrets.':
-    '请求地址。主机之后的部分是模板，但不能使用密钥。',
+  'The URL to request. After the host it is a template. It can also begin with, or be, a {{secret.NAME}} that holds a URL.':
+    '请求地址。主机之后的部分是模板。它也可以是存有地址的 {{secret.NAME}}，或以其开头。',
   'Counts a run as skipped if its statement returns no rows and changes none.':
     '设置后，若语句未查到也未修改任何行，该次运行视为无事可做。',
   'With token: the header or JSON pointer that identifies a delivery. By default, Idempotency-Key if it is sent.':

@@ -3,7 +3,7 @@
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
-import { address, may, tenant } from '../core/place.js';
+import { address, may, mayOnTenant, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { distanceText, timeText } from '../core/time.js';
 import { inboxRows } from '../logic/troubles.js';
@@ -149,9 +149,11 @@ export function troubleActions(trouble, isCompact = false) {
     may('operator') &&
       !answers && [
         last && !isAsking && button(t`Retry`, () => startAgain(last)),
-        quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
-        !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
-        !quiet && subject && button(t`Silence`, () => silence(subject)),
+        mayOnTenant('operator') && [
+          quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
+          !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
+          !quiet && subject && button(t`Silence`, () => silence(subject)),
+        ],
       ],
   ];
   return h('.row.actions', decision || lead(trouble), isCompact ? actionMenu(others) : others);
@@ -204,7 +206,7 @@ function foldedRow(troubles) {
       ),
       lastLine(first.said) || h('p.quiet', first.name && `${first.name}: `, summary(first)),
     ),
-    may('operator') &&
+    mayOnTenant('operator') &&
       !first.silence &&
       h(
         '.row.actions',

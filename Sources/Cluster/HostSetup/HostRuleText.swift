@@ -25,7 +25,7 @@ package struct HostRuleText {
 
     var hasServeLine: Bool { lines.contains { $0.first == "serve" } }
 
-    /// The rule with a `serve` line, unless it has one, for `default` and the tenants that it names.
+    /// The rule with a `serve` line, unless it has one, for `default` and its own tenants.
     var servingOnlyItsTenants: Self {
         guard !hasServeLine else { return self }
         let named = lines.filter { $0.first == "tenant" }.flatMap { $0.dropFirst().prefix(1) }

@@ -17,7 +17,7 @@ package final class CallerProblems: Catalogue {
         "token-missing",
         .notSignedIn,
         "Send a token: Authorization: Bearer rota_….",
-        hint: "rota context add NAME --url URL --token-file FILE"
+        hint: "rota context add NAME --url URL --token-file FILE, or as a user: rota login"
     )
     package let notBearer = PlainProblemType(
         "not-bearer",

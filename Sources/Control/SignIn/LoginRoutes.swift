@@ -59,8 +59,8 @@ struct LoginRoutes: Sendable {
             return page.signIn(hasProvider: sessions.provider != nil, approving: typed ?? "")
         }
         guard let typed else { return page.loginCodeForm() }
-        // Nobody can choose the name with a space, so that wrong codes do not delay passwords.
-        return try await sessions.throttled("code " + user.name, request) {
+        // Typed names are in lower case, so wrong passwords never count as wrong codes.
+        return try await sessions.throttled("CODE " + user.name, request) {
             () async throws(Problem) in
             guard let code = LoginCode(typed) else { throw Problems.people.loginEnded() }
             guard request.method == "POST", request.form[Page.approvalField] != nil else {

@@ -34,7 +34,8 @@ extension Page {
             """
             <p>\(request)</p><p>\(caution)</p><h1><code>\(code.description)</code></h1>
             <form method="post">
-            <button name="\(Self.approvalField)" value="1">\(localized("Approve", "批准"))</button></form>
+            <button name="\(Self.approvalField)" value="1">\(localized("Approve", "批准"))</button>
+            </form>
             """
         )
     }

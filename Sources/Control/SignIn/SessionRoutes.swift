@@ -66,6 +66,7 @@ struct SessionRoutes: Sendable {
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
     private func signOut(_ id: String?, _ call: Call) async throws(Problem) -> Reply<Nothing> {
         let source = sessions.caller(of: call).source
+        if id == nil || id != call.principal.session { try await requireAllRights(call) }
         try await sessions.accounts.signOut(try account(call), session: id, by: source)
         let done = HTTPResponse(status: 204)
         guard id == nil || id == call.principal.session else { return .other(done) }
@@ -97,6 +98,7 @@ struct SessionRoutes: Sendable {
         _ request: Request<ProfileRequest>
     ) async throws(Problem) -> CallerView {
         let call = request.call
+        try await requireAllRights(call)
         try await sessions.operations.users.setProfile(request.body, as: try user(call))
         return try await view(call.principal, in: call.tenant)
     }
@@ -117,6 +119,15 @@ struct SessionRoutes: Sendable {
             throw .field(PasswordRequest.name(of: \.old), Problems.signIn.notYourPassword())
         }
         return Nothing()
+    }
+
+    /// Refuses a personal token that was limited to a role, and so is not to manage the account.
+    private func requireAllRights(_ call: Call) async throws(Problem) {
+        guard call.principal.personalTokenEnd != nil else { return }
+        let tokens = try await sessions.accounts.state(of: try account(call)).login.tokens
+        if let role = tokens.first(where: { $0.id == call.principal.session })?.role {
+            throw Problems.signIn.personalTokenLimited(role.word)
+        }
     }
 
     private func account(_ call: Call) throws(Problem) -> Account {

@@ -138,6 +138,9 @@ package final class Sessions: Sendable {
             return try await accounts.signIn(user, code: code, password: password, browser: browser)
         }
         if let text = fields.token {
+            guard PersonalToken(String(text.trimmed)) == nil else {
+                throw Problems.signIn.personalTokenInBrowser()
+            }
             let digest = AccessToken(String(text.trimmed))?.digest.description ?? ""
             let name = try await name(of: .token(digest), request)
             let user = source(name, request, via: "token \(TokenScope.id(of: digest))")

@@ -89,6 +89,18 @@ package final class SignInProblems: Catalogue {
         "This sign-in link can be requested only with an API token, not with a browser session.",
         hint: "rota user link NAME"
     )
+    package let personalTokenLimited = ProblemType<String>(
+        "personal-token-limited",
+        .notAllowed,
+        "This token is limited to the role {role}, so it cannot change your account.",
+        hint: "rota login"
+    )
+    package let personalTokenInBrowser = PlainProblemType(
+        "personal-token-in-browser",
+        .notSignedIn,
+        "A personal token cannot sign in a browser.",
+        hint: "Sign in with your password, or with single sign-on"
+    )
     package let tokenIsNotUser = ProblemType<String>(
         "token-is-no-user",
         .conflict,

@@ -196,7 +196,7 @@ import Vocabulary
                 "allow all",
                 ", line 1: there is no rule \"allow\": write user, program, directory, database, "
                     + "limit, nice, new-privileges, job-files, serve, tenant, image, mount, "
-                    + "cluster, namespace, host-network, advice"
+                    + "cluster, namespace, host-network, advice, isolation"
             ),
             (
                 "user # nobody",

@@ -102,8 +102,12 @@ def test_no_answer_has_another_apps_names_or_data(two_apps: Cluster) -> None:
                 answer = requests.get(address, headers=headers, timeout=60)
                 assert FOREIGN not in answer.text and answer.status_code < 500, f"{address}: {answer.text}"
                 answered |= {pattern} if answer.ok and "billing" in answer.text else set()
-    lists = "jobs runs triggers backfills attention incidents cluster next agenda stats load pools".split()
+    lists = "jobs runs triggers backfills attention incidents cluster next agenda stats load pools windows silences".split()
     assert answered >= {f"/v1/{name}" for name in lists} | {"/metrics", "/v1/jobs/{name}/graph", "/v1/pools/{name}/use"}
+
+    window = requests.get(f"{cluster.url}/v1/windows", headers=headers).json()["items"][0]
+    assert (window["jobs"], window["starts"]) == (["billing"], 1)
+    assert FOREIGN in requests.get(f"{cluster.url}/v1/backfills/{FOREIGN}", headers=headers).text, "masking would reveal the job"
 
     listed = [job["name"] for job in requests.get(f"{cluster.url}/v1/jobs", headers=headers).json()["items"]]
     assert listed == [job["name"] for job in cluster.all("jobs") if job["name"].partition("/")[0] == "billing"]
@@ -162,11 +166,14 @@ def test_an_editor_of_an_app_works_with_its_jobs_alone(two_apps: Cluster) -> Non
     status = rota(cluster, token, "status")
     assert "billing/fails" in status.stdout and FOREIGN not in status.stdout, status
 
+    incident = next(item["id"] for item in cluster.all("incidents") if item["subject"] == "billing/fails")
     before = list(cluster.all("audit"))
     for line, text in [
         (f"job add {FOREIGN} --shell true", ""), ("job add other --shell true", ""), (f"job run {FOREIGN}", ""),
         ("apply -f - --yes", json.dumps({"name": "ledger/first", "spec": {"shell": f"echo {FOREIGN}"}})),
         ("apply -f - --yes", json.dumps({"kind": "pool", "name": "billing/more", "spec": {"limit": 9}})),
+        ("apply -f - --yes", json.dumps({"name": "billing/taken", "renamed_from": FOREIGN, "version": 9, "spec": {"shell": "true"}})),
+        ("apply -f - --yes --set platform", manifest), (f"incident ack {incident}", ""),
         ("silence add billing --for 1h", ""), ("window add billing --for 1h", ""), ("worker pause billing", ""),
     ]:
         done = rota(cluster, token, line, text)

@@ -27,8 +27,8 @@ struct Invitations: CommandHandler {
             session.printNote("Run this as root on each new host, before \(end). Keep it secret.")
         } else {
             session.printNote(
-                "Run the command below on the client machine, with a token from rota-master "
-                    + "token create."
+                "Run the command below on the client machine, with a token from rota token "
+                    + "create. A user can run rota login afterwards."
             )
         }
         session.print(invitation.command.sanitized + "\n")

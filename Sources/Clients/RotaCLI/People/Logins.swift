@@ -28,7 +28,12 @@ struct Logins: CommandHandler {
         let (name, former) = try save(token)
         if let former, former.user == token.user {
             // It would end by itself, but a user has only so many.
-            await bestEffort { _ = try await client(with: former).change(Endpoints.signOut()) }
+            await bestEffort {
+                let client = try client(with: former)
+                let others = try await client.get(Endpoints.sessions()).items
+                guard !others.contains(where: { $0.parent == former.id }) else { return }
+                _ = try await client.change(Endpoints.signOut())
+            }
         }
         let me = try await client(with: token).get(Endpoints.whoami())
         let end = me.expires.map { " until \(times.absolute($0))" } ?? ""
@@ -37,11 +42,7 @@ struct Logins: CommandHandler {
             object: me.value,
             as: "user/\(me.name)"
         )
-        for variable in ["ROTA_TOKEN", "ROTA_TOKEN_FILE"] where system.variable(variable) != nil {
-            session.warn(
-                "\(variable) is set, and takes precedence. To use your own token: unset \(variable)"
-            )
-        }
+        warnOfTokenVariables()
         if let selected = system.variable("ROTA_CONTEXT"), selected != name {
             session.warn(
                 "ROTA_CONTEXT selects another context. To use your own: export ROTA_CONTEXT=\(name)"
@@ -68,6 +69,13 @@ struct Logins: CommandHandler {
         file.contexts[name]?.token = nil
         try file.write(in: session.system)
         session.report("\(token.user) is signed out of the context \(name)", as: "context/\(name)")
+        warnOfTokenVariables()
+    }
+
+    private func warnOfTokenVariables() {
+        for name in ["ROTA_TOKEN", "ROTA_TOKEN_FILE"] where session.system.variable(name) != nil {
+            session.warn("Commands use the token in \(name) instead. To stop that: unset \(name)")
+        }
     }
 
     private func openBrowser(at link: String) {

@@ -32,12 +32,14 @@ struct PersonalTokens: CommandHandler {
         body.role = given.text(Tokens.role).map(OpenEnum.init(text:))
         body.lifetime = given.duration(Tokens.lifetime)
         let token = try await api.change(Endpoints.createPersonalToken(body: body)).response
+        let limit = token.role.map { ", at most as \($0.text)," } ?? ""
+        let effect = "acts as you\(limit) until \(times.absolute(token.expires))"
         session.print(
             alone: token.text ?? "",
             of: token.value,
             as: token.tokenTitle,
             message:
-                "✓ \(token.tokenTitle) acts as you until \(times.absolute(token.expires)). It is shown only once:"
+                "✓ \(token.tokenTitle) \(effect). It is shown only once:"
         )
     }
 
@@ -54,7 +56,7 @@ struct PersonalTokens: CommandHandler {
                 next: "rota token list --personal"
             )
         }
-        try session.confirm("Delete \(token.tokenTitle)")
+        try session.confirm("Delete \(token.tokenTitle), and any token that was created with it")
         _ = try await api.change(Endpoints.endSession(token.id))
         session.report("\(token.tokenTitle) deleted", as: token.tokenTitle)
     }

@@ -71,8 +71,8 @@ struct Tenants: CommandHandler {
     /// Says what a new tenant shares with the others, and how to separate it.
     static func noteOnSharing(by tenant: String) -> String {
         """
-        By default, tenants share one Unix user and all slots of the nodes.
-          To separate it, run as root on each node: rota-node tenant add \(tenant)
+        It has no Unix user of its own, so nodes that isolate tenants do not run its jobs.
+          To give it one, run as root on each node: rota-node tenant add \(tenant)
           To limit its runs: rota tenant set \(tenant) running=NUMBER
 
         """

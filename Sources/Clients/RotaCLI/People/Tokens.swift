@@ -24,7 +24,8 @@ struct Tokens: CommandHandler {
     )
     static let lifetime = Option.duration(
         "ttl",
-        "How long the token is valid; by default as long as your own token or session"
+        "How long the token is valid; by default without end if a user creates it for a "
+            + "service, and otherwise as long as your own"
     )
     static let app = Noun.app.option(
         "The app whose runs a worker token may take; with other roles, limits the token to "
@@ -34,7 +35,7 @@ struct Tokens: CommandHandler {
         "cluster",
         "Grant access to all tenants, and to managing nodes and masters"
     )
-    static let isPersonal = Option.flag("personal", "Your own tokens, and not those of services")
+    static let isPersonal = Option.flag("personal", "Work with tokens that act as you")
     static let id = Argument(
         "ID",
         "The token's id, as shown by token list",

@@ -9,7 +9,7 @@ internal import Vocabulary
 struct Users: CommandHandler {
     static let revokesTokens = Option.flag(
         "revoke-tokens",
-        "Revoke the tokens of services that the user created"
+        "Revoke the tokens of services that the user created with a role that they lose"
     )
 
     let session: Session
@@ -97,6 +97,9 @@ struct Users: CommandHandler {
         let user = try await api.change(Endpoints.changeUser(name, query: revocation, body: body))
             .response
         defer { printNote(on: user.tokens) }
+        if isRevoking, user.tokens.isEmpty {
+            session.printNote("No token is revoked: the user has created none beyond their role.")
+        }
         if user.isUnchanged, format.isForPeople {
             session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
             return

@@ -15,8 +15,8 @@ extension RotaTable {
                 "login",
                 "Sign in as yourself, through a browser",
                 details: """
-                    Prints a link, which you can open on any machine, and saves a personal token in \
-                    a context. The token has your present roles, and ends with your account. A \
+                    Prints a link, which you can open on any machine, and saves a personal token \
+                    in a context. The token has your present roles, and ends with your account. A \
                     context that has the token of a service is left as it is.
                     """,
                 options: [Logins.noBrowser],
@@ -62,7 +62,7 @@ extension RotaTable {
     private static let user = Noun.user.argument("The user's name")
     private static let userOptions: [Option] = [
         .text("role", "ROLE", "The role in this tenant", from: .choices(roles + ["none"])),
-        .text("app", "APP", "Limit that role to the jobs named APP/…; none lifts the limit"),
+        Noun.app.option("Limit that role to the jobs named APP/…; none lifts the limit"),
         .text(
             "cluster-role",
             "ROLE",

@@ -19,15 +19,37 @@ struct JobNameMask {
     private let hidden: Set<String>
 
     /// Returns `nil` if the caller sees all jobs of the tenant.
-    ///
-    /// Names in the request stay, since hiding them would reveal that those jobs exist.
     init?(_ master: MasterContext, for call: Call) async throws(Problem) {
         guard call.filter.isLimited else { return nil }
-        filter = call.filter
         var names = try await master.openRuns(in: call.tenant).map(\.name.name)
         names += try await master.jobs(in: call.tenant, within: .all).map(\.key.name)
-        let given = Self.words(in: String(decoding: call.request.body, as: UTF8.self))
-        hidden = Set(names.filter { !call.filter.admits($0) }).subtracting(given.map(String.init))
+        (filter, hidden) = (call.filter, Set(names.filter { !call.filter.admits($0) }))
+    }
+
+    private init(filter: AppFilter, hidden: Set<String>) {
+        self.filter = filter
+        self.hidden = hidden
+    }
+
+    /// Returns `problem` as the caller of `call` may read it.
+    ///
+    /// Names in the request stay, since hiding them would reveal that those jobs exist. So do the
+    /// fixed words of a sentence, after which a job may be named.
+    static func applied(
+        to problem: Problem,
+        _ master: MasterContext,
+        for call: Call
+    ) async throws(Problem) -> Problem {
+        let request = call.request
+        let given =
+            [String(decoding: request.body, as: UTF8.self)] + call.captures.values
+            + request.query.map(\.value)
+        let values = ([problem.reason] + problem.errors.map(\.reason)).flatMap(\.valueTexts)
+        var names = Set(values.flatMap(words)).subtracting(given.flatMap(words))
+        names = names.filter { !call.filter.admits(String($0)) }
+        guard !names.isEmpty, let all = try await Self(master, for: call) else { return problem }
+        let hidden = all.hidden.intersection(names.map(String.init))
+        return Self(filter: all.filter, hidden: hidden).applied(to: problem)
     }
 
     /// The parts of `text` that could be names.
@@ -45,7 +67,7 @@ struct JobNameMask {
         return masked + text[position...]
     }
 
-    func applied(to problem: Problem) -> Problem {
+    private func applied(to problem: Problem) -> Problem {
         Problem(
             problem.kind,
             problem.reason.mappingTexts(applied),

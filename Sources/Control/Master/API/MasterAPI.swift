@@ -82,7 +82,7 @@ enum MasterAPI {
                 do throws(Problem) {
                     return try await IdempotencyKeys(master: master).respond(call, by: route)
                 } catch  where error.kind.status < 500 && call.filter.isLimited {
-                    throw try await JobNameMask(master, for: call)?.applied(to: error) ?? error
+                    throw try await JobNameMask.applied(to: error, master, for: call)
                 }
             }
             return guarded

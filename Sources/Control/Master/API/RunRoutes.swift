@@ -39,7 +39,10 @@ struct RunRoutes: RouteGroup {
         }
         Route(Endpoints.retryRun, .to(.retryRun)) { request in
             // Afterwards, the retry's own success could be mistaken for an earlier one.
-            let repetitions = await master.repetitionWarnings(of: request.path)
+            let repetitions = await master.repetitionWarnings(
+                of: request.path,
+                within: request.call.filter
+            )
             // The retry reports any error of its plan, unless it is a repeated request.
             let plan = await ifSuccessful {
                 try await operations.repairs.planRetry(
@@ -55,7 +58,11 @@ struct RunRoutes: RouteGroup {
                 as: caller(request),
                 try request.call.requestID()
             )
-            var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
+            var start = await master.view(
+                ofNew: trigger,
+                waiting: request.query.waiting.wait,
+                within: request.call.filter
+            )
             start.warnings += repetitions + (plan?.warnings ?? [])
             return start
         }.markedIdempotent

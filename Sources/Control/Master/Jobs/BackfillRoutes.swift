@@ -27,7 +27,10 @@ struct BackfillRoutes: RouteGroup {
             var view = BackfillView(backfill, of: options)
             view.isDryRun = isPlan
             if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
-                view.warnings = await master.overlapWarnings(of: job.uid)
+                view.warnings = await master.overlapWarnings(
+                    of: job.uid,
+                    within: request.call.filter
+                )
             }
             if backfill.mayRepeatBackfill {
                 view.warnings.append(Reasons.warnings.backfillUnchecked())

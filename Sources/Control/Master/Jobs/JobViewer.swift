@@ -193,7 +193,10 @@ extension MasterContext {
             if job.status.last?.state.known == .lost
                 || gossip.members.contains(where: \.mayBeCutOff)
             {
-                job.status.codedWarnings += await overlapWarnings(of: record.uid)
+                job.status.codedWarnings += await overlapWarnings(
+                    of: record.uid,
+                    within: request.call.filter
+                )
             }
             if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
                 job.status.codedWarnings += await waitingWarnings(of: record)

@@ -21,7 +21,11 @@ struct StartRoutes: RouteGroup {
                 as: caller(request),
                 try request.call.requestID()
             )
-            return await master.view(ofNew: trigger, waiting: request.query.wait)
+            return await master.view(
+                ofNew: trigger,
+                waiting: request.query.wait,
+                within: request.call.filter
+            )
         }
         Route(Endpoints.runUnsaved, .to(.editJob), runUnsaved)
     }
@@ -48,7 +52,9 @@ struct StartRoutes: RouteGroup {
                 as: caller,
                 id
             )
-            result = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
+            result = .success(
+                await master.view(ofNew: trigger, waiting: .seconds(5), within: caller.filter)
+            )
         } catch { result = .failure(error) }
         _ = try await operations.jobs.remove(name, expecting: .anything, as: caller)
         return try result.get()
@@ -57,13 +63,17 @@ struct StartRoutes: RouteGroup {
 
 extension MasterContext {
     /// A start that has just been made, with its run if a node claims it within `wait`.
-    func view(ofNew trigger: Trigger, waiting wait: Duration) async -> StartView {
+    func view(
+        ofNew trigger: Trigger,
+        waiting wait: Duration,
+        within filter: AppFilter
+    ) async -> StartView {
         var start = StartView()
         start.trigger = trigger.id.rawValue
         start.job = trigger.name.name
         start.scheduledTime = trigger.key.scheduledTime
         start.attempt = trigger.key.attempt
-        start.warnings = await overlapWarnings(of: trigger.key.job)
+        start.warnings = await overlapWarnings(of: trigger.key.job, within: filter)
         let deadline = SystemClock.monotonic + wait
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,

@@ -18,13 +18,13 @@ extension MasterContext {
     ///
     /// A node that is cut off ends its task before the job's next scheduled run, but it cannot
     /// learn of a manual start in the meantime.
-    func overlapWarnings(of job: UID) async -> [Reason] {
+    func overlapWarnings(of job: UID, within filter: AppFilter) async -> [Reason] {
         await warnings {
             let jobs = try await chain(from: job)
             let recent = try await store.recentRuns(of: jobs, count: Self.searchedRuns)
             let silent = gossip.members.filter(\.mayBeCutOff).map(\.name)
             return jobs.compactMap { uid -> Reason? in
-                let runs = recent.runs[uid] ?? []
+                let runs = recent.runs[uid, default: []].filter { filter.admits($0.name.name) }
                 let lost = runs.first { $0.mayBeAlive || $0.cause == .schedule }
                 let cutOff = runs.first {
                     $0.state.isOpen && !$0.outlivesNode && silent.contains($0.node)
@@ -36,7 +36,7 @@ extension MasterContext {
     }
 
     /// Warns that a retry of the run `id` repeats work that has succeeded, where that may surprise.
-    func repetitionWarnings(of id: RunID) async -> [Reason] {
+    func repetitionWarnings(of id: RunID, within filter: AppFilter) async -> [Reason] {
         await warnings {
             guard let run = try await store.run(id) else { return [] }
             var found =
@@ -50,7 +50,7 @@ extension MasterContext {
                     $0.state == .succeeded && !$0.values.isMarkedOutcome
                         && (job != run.key.job || $0.key.shard == run.key.shard)
                 }
-                if let success {
+                if let success, filter.admits(success.name.name) {
                     found.append(Reasons.warnings.idempotencyKeyRepeated(success.name.name))
                 }
             }

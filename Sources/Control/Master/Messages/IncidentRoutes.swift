@@ -33,12 +33,22 @@ struct IncidentRoutes: RouteGroup {
         }
         Route(Endpoints.silences, .role(.reader)) { request in
             let all = try await operations.messageLog.silences(at: master.clock.now)
-            let own = request.query.slice(
-                of: all.filter {
-                    $0.tenant == request.tenant && request.call.filter.covers($0.selector)
-                },
-                by: \.id
-            )
+            let filter = request.call.filter
+            var silences = all.filter { $0.tenant == request.tenant }
+            if filter.isLimited {
+                let jobs = try await master.editor.candidates(
+                    for: silences.map(\.selector),
+                    in: request.tenant
+                )
+                .filter { filter.admits($0.name) }
+                silences = silences.compactMap { silence in
+                    guard !filter.covers(silence.selector) else { return silence }
+                    let names = jobs.filter(silence.selector.matches).map(\.name)
+                    guard silence.subject != nil, !names.isEmpty else { return nil }
+                    return modified(silence) { $0.subject = names.joined(separator: ",") }
+                }
+            }
+            let own = request.query.slice(of: silences, by: \.id)
             return own.listing(of: own.items.map(SilenceView.init))
         }
         Route(Endpoints.addSilence, .to(.silenceIncidents)) { request in

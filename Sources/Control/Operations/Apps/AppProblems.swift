@@ -179,7 +179,7 @@ package final class AppProblems: Catalogue {
         "token-for-app",
         .notAllowed,
         "Your access is limited to the app {app}: it covers only the jobs {app}/… and their runs.",
-        hint: "Name one of the app's jobs, or ask an admin of the tenant"
+        hint: "For anything else, ask an admin of the tenant"
     )
     package let chainOutsideApp = PlainProblemType(
         "chain-beyond-app",

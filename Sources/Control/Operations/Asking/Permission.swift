@@ -53,9 +53,10 @@ package enum Permission: CaseIterable, Sendable {
     var isAboutJobs: Bool {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .markRun, .approveRun, .changeTimers, .silenceIncidents, .editJob, .applyManifests:
+            .markRun, .approveRun, .changeTimers, .editJob, .applyManifests:
             true
-        case .sendMessage, .drainNode, .editCalendar, .backUpCluster, .restoreCluster, .holdCluster,
+        case .sendMessage, .silenceIncidents, .drainNode, .editCalendar, .backUpCluster,
+            .restoreCluster, .holdCluster,
             .editTenant, .governTenants, .manageUsers, .manageTokens, .governAccess, .readAudit:
             false
         }

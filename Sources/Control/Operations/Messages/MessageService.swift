@@ -135,9 +135,7 @@ package struct MessageService: OperationService {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
         let open = try await seen + messageLog.incidents(in: caller.tenant)
-        guard let topic = open.first(where: { $0.id == id })?.topic,
-            caller.app == nil || topic.job.map(caller.sees) == true
-        else {
+        guard let topic = open.first(where: { $0.id == id })?.topic else {
             throw Problems.messages.noOpenIncident(id.shownAsID)
         }
         let removals = topic.refusalRemovals + DroppedWork.removals(for: topic)
@@ -156,7 +154,6 @@ package struct MessageService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
-        try caller.requireWholeTenant()
         try await editor.tenancy.requireTenant(of: caller)
         var silence = Silence(subject: subject)
         guard subject.utf8.count <= 1_000, !silence.selector.included.isEmpty else {
@@ -199,7 +196,6 @@ package struct MessageService: OperationService {
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
-        try caller.requireWholeTenant()
         let all = try await messageLog.silences(at: clock.now)
         guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
             throw .noSuch("silence", id.shownAsID)

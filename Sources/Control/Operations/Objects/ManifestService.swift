@@ -51,6 +51,12 @@ package struct ManifestService: OperationService {
                 continue
             }
             try caller.requireOwn(job: manifest[.name]?.string ?? "")
+            if let former = manifest[.renamedFrom]?.string { try caller.requireOwn(job: former) }
+        }
+        // A set decides who prunes its jobs, so an app uses only sets that are named like it.
+        let sets = manifests.compactMap { $0[.set]?.string } + [marking.applySet].compactMap(\.self)
+        if marking.takesOver || !sets.allSatisfy(caller.filter.admits) {
+            try caller.requireWholeTenant()
         }
         func attempt() async throws(Problem) -> AppliedManifests {
             let moment = await clock.timestamp()

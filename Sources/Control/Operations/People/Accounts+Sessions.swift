@@ -116,7 +116,7 @@ extension Accounts {
         }
     }
 
-    /// Changes the password of the user in `source`, and ends their other sessions and personal tokens.
+    /// Changes the password of the user in `source`, and ends all credentials but `session`.
     package func changePassword(
         of source: AuditSource,
         from old: String,

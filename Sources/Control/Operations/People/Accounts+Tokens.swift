@@ -101,7 +101,7 @@ extension Accounts {
         }
     }
 
-    /// Gives the user in `source` the token of the login `code`, which no one else can then approve.
+    /// Gives the user in `source` the token of the login `code`, which is then used up.
     package func approveLogin(
         _ code: LoginCode,
         in session: String?,
@@ -140,6 +140,7 @@ extension Accounts {
             }
             var token = parent.derived(secret.id, from: now(), until: end)
             (token.browser, token.address) = (request.name.sanitized, source.address)
+            token.parent = state.login.tokens.contains(parent) ? parent.id : nil
             token.role = [request.role?.known, parent.role].compactMap(\.self).min()
             try state.login.add(token: token)
             return modified(token.view(asToken: true)) { $0.text = secret.text }

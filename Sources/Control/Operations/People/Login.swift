@@ -62,6 +62,8 @@ package struct Login: Sendable {
         var browser = ""
         /// The highest role that a personal token has.
         package internal(set) var role: Role?
+        /// The personal token with which this one was created, and with which it ends.
+        var parent: String?
 
         /// A credential that was obtained with this one, and so could be held by the same issuer.
         func derived(_ id: String, from start: Instant, until end: Instant) -> Self {
@@ -72,6 +74,7 @@ package struct Login: Sendable {
             var view = SessionView()
             view.isToken = isToken
             view.role = role.map(OpenEnum.init)
+            view.parent = parent
             view.id = id
             view.created = created
             view.expires = expires
@@ -109,10 +112,14 @@ package struct Login: Sendable {
     /// The session or personal token `id`.
     func credential(_ id: String?) -> Credential? { (sessions + tokens).first { $0.id == id } }
 
-    /// Ends the sessions and personal tokens for which `isEnded` is true.
+    /// Ends the sessions and personal tokens for which `isEnded` is true, and their children.
     mutating func end(where isEnded: (Credential) -> Bool = { _ in true }) {
         sessions.removeAll(where: isEnded)
-        tokens.removeAll(where: isEnded)
+        // A token is stored after its parent.
+        tokens = tokens.reduce(into: []) { kept, token in
+            let hasParent = token.parent.map(kept.map(\.id).contains) ?? true
+            if hasParent, !isEnded(token) { kept.append(token) }
+        }
     }
 
     /// Whether the account has neither a password nor a sign-in link.
@@ -169,7 +176,10 @@ extension Login.Credential: Document {
             Field(stored: "issuer", \.issuer, Issuer.format),
             Field(stored: "address", \.address, .anyText),
             Field(stored: "browser", \.browser, .anyText),
-        ].map(\.alwaysEncoded) + [Field(stored: "role", \.role, User.roleFormat)]
+        ].map(\.alwaysEncoded) + [
+            Field(stored: "role", \.role, User.roleFormat),
+            Field(stored: "parent", \.parent, .anyText),
+        ]
     )
 }
 

@@ -86,12 +86,22 @@ package struct UserService: OperationService {
         tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
-        let (former, present, answer) = try await commit(patch, to: name, caller)
-        guard former.hasRights(beyond: present) || tokenPolicy == .revoked else { return answer }
-        let tokens = try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
-            present.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
+        func tokens(beyond user: User) async throws(Problem) -> [ObjectRecord] {
+            try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
+                user.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
+            }
         }
-        return modified(answer) { $0.tokens = tokens }
+        var found: [ObjectRecord] = []
+        if tokenPolicy == .revoked {
+            // Revoke first: after the change, the caller may not see the user to repeat it.
+            try caller.require(.manageUsers)
+            let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
+            if !patch.changesOnlyRole { try caller.requireCanManage(user) }
+            found = try await tokens(beyond: try applying(patch, to: user, caller))
+        }
+        let (former, present, answer) = try await commit(patch, to: name, caller)
+        if former.hasRights(beyond: present) { found += try await tokens(beyond: present) }
+        return modified(answer) { $0.tokens = found }
     }
 
     private func applying(
@@ -106,7 +116,10 @@ package struct UserService: OperationService {
                 of: user.name
             )
         }
-        return try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
+        let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
+        if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
+        if user.subject != nil, changed != user { throw Problems.people.userOfProvider(user.name) }
+        return changed
     }
 
     private func commit(
@@ -117,8 +130,6 @@ package struct UserService: OperationService {
         let onlyRole = patch.changesOnlyRole
         return try await change(name, "user.update", isRoleOnly: onlyRole, caller) { user, state in
             let changed = try applying(patch, to: user, caller)
-            if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
-            if user.subject != nil { throw Problems.people.userOfProvider(name) }
             state.user = changed
             let isLockedOut =
                 state.revoked.contains { ["password", "link"].contains($0) } && state.login.isLocked

@@ -67,13 +67,13 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return plan.catchesUp ? .catchingUp : .over
     }
 
-    /// The number of starts that the window skips and no other pause does.
-    func countStarts(in timeline: JobTimeline) -> Int {
+    /// The number of starts that the window skips and no other pause does, unless `evenIfPaused`.
+    func countStarts(in timeline: JobTimeline, evenIfPaused: Bool = false) -> Int {
         let tick = Duration.milliseconds(1)
         return timeline.spans.reduce(0) { sum, part in
             let start = max(span.lowerBound, part.after + tick)
             let end = part.through < plan.until ? part.through + tick : plan.until
-            guard !part.period.isPaused, start < end else { return sum }
+            guard evenIfPaused || !part.period.isPaused, start < end else { return sum }
             return sum + (part.schedule?.count(in: start..<end) ?? 0)
         }
     }

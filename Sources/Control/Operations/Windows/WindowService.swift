@@ -15,12 +15,39 @@ package struct WindowService: OperationService {
     var pauses: PauseService { PauseService(editor: editor) }
     var runs: RunService { RunService(editor: editor) }
 
-    /// The windows of `tenant` that are not over and select only jobs in `filter`, earliest first.
+    /// The windows of `tenant` that are not over, earliest first, with only the jobs in `filter`.
     package func list(
         in tenant: String,
         within filter: AppFilter = .all
     ) async throws(Problem) -> [MaintenanceWindow] {
-        try await editor.windows(in: tenant).filter { filter.covers($0.selector) }
+        var found: [MaintenanceWindow] = []
+        for window in try await editor.windows(in: tenant) {
+            if filter.covers(window.selector) {
+                found.append(window)
+            } else if let part = try await part(of: window, within: filter) {
+                found.append(part)
+            }
+        }
+        return found
+    }
+
+    /// `window` as if it had been planned for its jobs in `filter` alone; `nil` if it has none.
+    private func part(
+        of window: MaintenanceWindow,
+        within filter: AppFilter
+    ) async throws(Problem) -> MaintenanceWindow? {
+        var part = window
+        part.plan.jobs = try await jobNames(of: window).filter(filter.admits)
+        (part.starts, part.catchUpFailure) = (0, nil)
+        part.pendingJobs = window.pendingJobs?.filter(filter.admits)
+        for name in part.plan.jobs {
+            let key = ObjectKey(tenant: window.tenant, kind: .job, name: name)
+            guard let record = try await editor.replica.object(key) else { continue }
+            let timeline = try await editor.timeline(of: record, try Editor.decode(record))
+            // The window's own pause is in the timeline by now.
+            part.starts += window.countStarts(in: timeline, evenIfPaused: true)
+        }
+        return part.plan.jobs.isEmpty ? nil : part
     }
 
     /// Plans a window's pauses and silences in one commit; a repeated request returns the same

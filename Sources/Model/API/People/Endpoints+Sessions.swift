@@ -67,6 +67,7 @@ package struct SessionView: PayloadStruct {
     package var browser = ""
     package var isToken = false
     package var role: OpenEnum<Role>?
+    package var parent: String?
     package var text: String?
 
     package static let table = FieldTable<Self>([
@@ -92,6 +93,12 @@ package struct SessionView: PayloadStruct {
         ),
         .defaulted("personal_token", \.isToken, "True for a personal token."),
         .optional("role", \.role, "The highest role that a personal token has."),
+        .optional(
+            "parent",
+            \.parent,
+            "The id of the token that created it, and with which it ends.",
+            as: "5fbb7392"
+        ),
         .optional(
             "token",
             \.text,

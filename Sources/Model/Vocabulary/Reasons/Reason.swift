@@ -79,6 +79,9 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     package func mappingTexts(_ change: (String) -> String) -> Self {
         Self(code: code, values: values.mapValues { $0.mappingTexts(change) }, text: change(text))
     }
+
+    /// The texts among its values, at any depth.
+    package var valueTexts: [String] { values.values.flatMap(\.allTexts) }
 }
 
 extension Reason: ReasonValue {
@@ -125,5 +128,9 @@ extension Value {
         case .array(let entries): .array(entries.map { $0.mappingTexts(change) })
         case .null, .bool, .integer, .number, .verbatim: self
         }
+    }
+
+    fileprivate var allTexts: [String] {
+        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allTexts)
     }
 }
