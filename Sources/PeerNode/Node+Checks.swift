@@ -210,7 +210,10 @@ extension HostRule.Gap {
             case .noServeLine: (reasons.noServeLine(path), reasons.editFile(path))
             case .unserved(let tenant): (reasons.unserved(path, tenant), reasons.editFile(path))
             case .sharedUser(let user, let tenants):
-                (reasons.sharedUser(user, tenants), reasons.isolateTenants(path))
+                (
+                    reasons.sharedUser(path, tenants[0], user, Array(tenants.dropFirst())),
+                    reasons.isolateTenants(path)
+                )
             case .sharedFolder(let folder, let tenants):
                 (reasons.sharedFolder(folder, tenants), reasons.isolateTenants(path))
             case .readableKey(let user): (reasons.readableKey(user), reasons.separateTaskUser(path))

@@ -20,6 +20,7 @@ package enum NodeCommand {
         version: rotaVersion,
         summary:
             "A node of a Rota cluster: holds the job list, claims runs, executes and logs them",
+        groups: [CommandGroup("tenant", "The tenants that this host serves")],
         commands: [
             Command(
                 "",

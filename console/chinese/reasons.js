@@ -1418,7 +1418,7 @@ export default {
   'check-raise-log-limit': '请调高该节点的 log-limit，或调低任务的 keep.runs 或 keep.log',
   'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',
   'check-unserved': '{path}：有针对 {tenant} 的行，却不为它服务',
-  'check-tenants-share-user': '租户 {tenants} 的任务都以 Unix 用户 {user} 运行，可以读取彼此的密钥并向彼此的任务发送信号',
+  'check-shared-user': '{path}：租户 {tenant} 与 {others} 共用 Unix 用户 {user}，可以读取彼此的密钥并向彼此的任务发送信号',
   'check-tenants-share-secrets': '租户 {tenants} 都能使用 {folder} 中的密钥文件',
   'check-tasks-read-key': '任务可以以 {user} 运行，而该用户能读取集群密钥，因此能编辑作业的人就能控制整个集群',
   'check-isolate-tenants': '在该主机上运行 rota-node tenant add TENANT；若有意共用，请在 {path} 中加入 `isolation none`',

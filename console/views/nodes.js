@@ -41,7 +41,7 @@ const drain = node =>
   );
 
 /** The doctor's findings that tasks can reach another tenant's secrets, or the cluster's key. */
-const SHARING = ['check-tenants-share-user', 'check-tenants-share-secrets', 'check-tasks-read-key'];
+const SHARING = ['check-shared-user', 'check-tenants-share-secrets', 'check-tasks-read-key'];
 
 /**
  * @param {Member} member

@@ -80,5 +80,5 @@ def test_a_node_shows_what_its_tenants_share(browser: Browser) -> None:
             cluster.add({"job": {"shell": "true"}}, tenant=tenant)
         with Tab(browser, cluster) as tab:
             tab.open("nodes")
-            tab.sees("runs the tasks of the tenants bank, shop", "main")
+            tab.sees("tenant bank shares the Unix user", "main")
             tab.examine("nodes-shared")

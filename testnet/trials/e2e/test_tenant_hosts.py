@@ -10,7 +10,7 @@ import pytest
 from cluster import eventually
 from fleet import Host, empty_fleet
 
-SHARING = {"check-tenants-share-user", "check-tenants-share-secrets", "check-tasks-read-key"}
+SHARING = {"check-shared-user", "check-tenants-share-secrets", "check-tasks-read-key"}
 TENANTS = ("trial-shop", "trial-bank")
 
 

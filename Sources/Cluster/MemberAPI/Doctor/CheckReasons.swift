@@ -77,11 +77,11 @@ package final class CheckReasons: Catalogue {
         "check-unserved",
         "{path}: the host rule has lines for tenant {tenant}, but no serve line names it"
     )
-    package let sharedUser = Sentence<String, [String]>(
-        "check-tenants-share-user",
+    package let sharedUser = Sentence<String, String, String, [String]>(
+        "check-shared-user",
         """
-        the Unix user {user} runs the tasks of the tenants {tenants}, so each can read the others' \
-        secrets and signal their tasks
+        {path}: tenant {tenant} shares the Unix user {user} with {others}, so each can read the \
+        others' secrets and signal their tasks
         """
     )
     package let sharedFolder = Sentence<String, [String]>(
