@@ -15,6 +15,7 @@ WITHOUT_A_VIEW = {
     "cluster/keys": "a change of keys is a procedure that the command line carries through",
     "cluster/restores": "a restore is made into an empty cluster, from a file",
     "edits": "the console changes jobs one by one, with a result and an undo for each",
+    "logins": "the command line calls it, and the user approves on a page of the master's own",
     "member": "only members call it",
     "openapi.json": "it is for programs",
     "stats": "a job's page has the same sums, by jobs/stats",
