@@ -1,7 +1,9 @@
 import Documents
+import Foundation
 import HTTPClient
 import LockLease
 import MemberAPI
+import Synchronization
 import TestSupport
 import Testing
 import Vocabulary
@@ -102,6 +104,52 @@ struct `A personal token` {
         #expect(try await yard.ask("GET", "/v1/whoami", token: token).document["app"] == .null)
         try await provider.signIn(Browser(yard), ["groups": []])
         #expect(try await role(of: token, yard) == "none")
+        try await yard.end()
+    }
+
+    @Test func `is saved by rota login after single sign-on`() async throws {
+        let provider = try FakeProvider()
+        let yard = try await provider.yard()
+        let (desk, browser) = (try await Desk(at: yard), Browser(yard))
+        async let login = desk.done("login")
+        func shownCode() -> String? {
+            desk.state.withLock { $0.outcome.errors }.firstMatch(of: /device\?code=(\S+)/).map {
+                String($0.1)
+            }
+        }
+        try await requireEventually { shownCode() != nil }
+        let code = try #require(shownCode())
+        try await provider.signIn(
+            browser,
+            ["preferred_username": "ada", "groups": ["it"]],
+            from: "/sso?login=" + code
+        )
+        #expect(try await browser.submit("/device?code=" + code, ["approve": "1"]).status == 200)
+        _ = await login
+        let saved = try String(
+            contentsOfFile: yard.folder + "/.config/rota/contexts.json",
+            encoding: .utf8
+        )
+        let token = String(try #require(saved.firstMatch(of: /rota_\w+~ada/)).0)
+        #expect(try await role(of: token, yard) == "admin")
+        let refusal = try await Browser(yard).send(
+            "POST",
+            "/v1/sessions",
+            ["token": .string(token)]
+        )
+        #expect(refusal.document["code"] == "personal-token-in-browser")
+
+        // The provider lowers the role, so no command of Rota has had the chance to revoke this.
+        let made = try await yard.ask(
+            "POST",
+            "/v1/tokens?tenant=shop",
+            ["name": "ci", "role": "admin"],
+            token: token
+        )
+        try await provider.signIn(Browser(yard), ["groups": ["ops"]])
+        #expect(try await role(of: made.document.text("token"), yard) == "admin")
+        await desk.done("user set ada --revoke-tokens")
+        #expect(try await role(of: made.document.text("token"), yard) == "401")
         try await yard.end()
     }
 

@@ -179,3 +179,13 @@ def test_an_editor_of_an_app_works_with_its_jobs_alone(two_apps: Cluster) -> Non
         done = rota(cluster, token, line, text)
         assert done.returncode == 4, f"{line}: {done.stdout}{done.stderr}"
     assert list(cluster.all("audit")) == before
+
+
+def test_an_app_neither_repeats_nor_learns_of_another_apps_follower(two_apps: Cluster) -> None:
+    cluster, follower = two_apps, f"{FOREIGN}/calls"
+    cluster.add({"billing/called": {"shell": "true"}, follower: {"after": "billing/called", "http": {"url": f"{cluster.url}/healthz"}}})
+    cluster.rota("job", "run", "billing/called", "--wait")
+    eventually(lambda: [run for run in cluster.all("runs", job=follower) if run["state"] == "succeeded"])
+    for token, expected in (app_token(cluster, "operator"), (4, False)), (cluster.token, (0, True)):
+        done = rota(cluster, token, "run retry billing/called --again --wait --yes")
+        assert (done.returncode, follower in done.stdout + done.stderr) == expected, done
