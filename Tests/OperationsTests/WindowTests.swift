@@ -386,6 +386,13 @@ extension Workshop {
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == ["load 2"])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-overtaken"])
+
+        // The incident would recover, and open again, whenever the chain is at work.
+        try await shop.pass(.succeeded)
+        _ = try await shop.operations.runs.start("fetch", as: .editor)
+        _ = try await shop.claim(try #require(await shop.waiting().first), by: "busy")
+        _ = try await shop.catchUp()
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-overtaken"])
     }
 
     @Test func `has a job wait until its precondition is caught up`() async throws {

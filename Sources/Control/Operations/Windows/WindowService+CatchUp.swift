@@ -48,10 +48,23 @@ extension WindowService {
     }
 
     private static func isTransient(_ failure: Reason) -> Bool {
-        [
-            Problems.windows.awaitsPause.code, Problems.starts.chainBusy.code,
-            Problems.starts.stepInProgress.code,
-        ].contains(failure.code)
+        isBusy(failure) || failure.code == Problems.windows.awaitsPause.code
+    }
+
+    private static func isBusy(_ failure: Reason) -> Bool {
+        [Problems.starts.chainBusy.code, Problems.starts.stepInProgress.code].contains(failure.code)
+    }
+
+    /// What holds up `job` after this `failure`; a busy chain does not show that lost data is back.
+    private static func obstacle(
+        _ failure: Reason,
+        of job: String,
+        in window: MaintenanceWindow
+    ) -> Reason {
+        guard isBusy(failure), let known = window.catchUpFailure,
+            known.code == Problems.windows.overtaken.code, known.values["job"]?.string == job
+        else { return failure }
+        return known
     }
 
     /// The id of the window that will catch up the paused run of `job` at `scheduledTime`.
@@ -107,7 +120,7 @@ extension WindowService {
                 } catch {
                     // A transient obstacle must not hide one that needs manual action.
                     if rest.catchUpFailure.map(Self.isTransient) != false {
-                        rest.catchUpFailure = error.reason
+                        rest.catchUpFailure = Self.obstacle(error.reason, of: name, in: window)
                     }
                 }
             }
