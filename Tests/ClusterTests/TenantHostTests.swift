@@ -112,8 +112,10 @@ import Testing
             ("tenant bank users nobody", "every run fails here"),
         ] {
             try write(rule, for: "n1")
-            let said = try await cluster.rota("doctor", "-o", "json").out
-            #expect(said.contains(words), "\(said)")
+            // The master asks only the nodes that it has heard of by gossip.
+            try await eventually("the doctor says: \(words)") {
+                try await cluster.rota("doctor", "-o", "json").out.contains(words)
+            }
         }
     }
 

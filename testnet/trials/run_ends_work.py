@@ -155,7 +155,8 @@ class Work:
         eventually(lambda: "its runner is responding (n1, n2)" in cluster.rota("doctor", codes=(0, 1)))
         self.receiver.admin = f"{cluster.url_of('n1')}/compat/xxl-job/{cluster.worker_token('executor')}"
         entry = {"registryGroup": "EXECUTOR", "registryKey": "executor", "registryValue": self.receiver.url}
-        assert requests.post(f"{self.receiver.admin}/api/registry", json=entry).json()["code"] == 200
+        registry = f"{self.receiver.admin}/api/registry"
+        eventually(lambda: requests.post(registry, json=entry).json()["code"] == 200, what="the node has heard of the new token")
         self.start_worker()
 
     def start_worker(self) -> None:
