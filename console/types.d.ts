@@ -2240,6 +2240,12 @@ declare namespace API {
     reason?: string;
     /** Whether the failed timer may already have run before a restore or upgrade. */
     may_have_run?: boolean;
+    /** How far a running timer is; omitted in lists. */
+    progress?: RunProgress;
+    /** The results that the last attempt has set, once it has ended. */
+    results?: Record<string, string>;
+    /** Whether results are missing, because a timer keeps only 4 KiB of them. */
+    results_incomplete?: boolean;
     /** The timer's outcome, or what it is waiting for. */
     verdict: string;
     /** The messages in `verdict` as machine-readable reason codes with values. */
@@ -2264,6 +2270,8 @@ declare namespace API {
     run: string | null;
     /** Whether there was no timer with this key; a cancellation then only blocks the key. */
     unknown?: boolean;
+    /** With `kept`: whether an earlier request with this `Idempotency-Key` has set it. */
+    repeated?: boolean;
     /** Warnings that an earlier run may still be running or that the payload's JSON was reformatted, and what became of a refused webhook delivery. */
     warnings?: Array<Reason>;
   }

@@ -115,6 +115,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case secretURLs
     /// Tokens that belong to a user, and users' roles that are limited to an app.
     case personalAccess
+    /// SQL tasks that drain an outbox.
+    case outboxes
 
     package var since: Release {
         switch self {
@@ -129,7 +131,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .multilineParameters, .containerOptions, .keptPods:
             Release(0, 4, 0)
         case .forbiddenRepetition, .cancelledTimes, .reopenedTimes, .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess:
+            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess,
+            .outboxes:
             Release(0, 5, 0)
         }
     }
@@ -149,7 +152,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .shebangs, .scopedCookies, .joinTokens, .signedRequests,
             .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
             .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess:
+            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess,
+            .outboxes:
             false
         }
     }

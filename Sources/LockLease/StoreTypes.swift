@@ -296,6 +296,8 @@ package struct Grant: Equatable, Sendable {
     package var waitStart: Instant?
     /// For a timer, the lowest build of the app that may run it, besides what its job requires.
     package var lowestBuild = 0
+    /// How many earlier attempts have not counted against the job's `retries`.
+    package var freeAttempts = 0
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: FencingToken, digest: Digest) {
         self.run = run

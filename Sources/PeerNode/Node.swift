@@ -173,6 +173,12 @@ extension NodeContext {
         case .runner(.slowCalls(let runs)): await dispatcher.handle(.slowCalls(runs))
         case .runner(.hostError(let error)): await record(hostError: error)
         case .runner(.messages(let messages, let order)): send(messages, of: order)
+        case .runner(.outbox(let batch, let job)):
+            Task {
+                let rows = (batch.items.array ?? []).map(OutboxRow.init)
+                let results = await operations.timers.apply(rows, from: job)
+                await runner.answer(batch.with(.array(results.map(\.value))))
+            }
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.reports(let reports)):
             for report in reports {

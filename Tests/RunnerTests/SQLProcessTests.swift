@@ -171,9 +171,11 @@ import Vocabulary
         message.query = task("SELECT 'Ada' AS name, NULL AS none UNION ALL SELECT '☂', 'a\nb'")
         let order = RunOrder.order(.message(message))
         let process = try await begin(order, in: world)
-        try await requireEventually { await !world.manager.messageOrders.isEmpty }
-        let table = await world.manager.messageOrders.first?.table
-        #expect(table == [["name", "none"], ["Ada", ""], ["☂", "a\nb"]])
+        try await requireEventually { await !world.manager.unansweredRequests.isEmpty }
+        let tables = await world.manager.unansweredRequests.map { request in
+            if case .messages(let messages) = request { messages.table } else { [[String]]() }
+        }
+        #expect(tables == [[["name", "none"], ["Ada", ""], ["☂", "a\nb"]]])
         await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         #expect(kill(process, 0) != 0)

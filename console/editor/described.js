@@ -71,6 +71,7 @@ export default {
   'sql.connection': { form: "text", example: "Driver=PostgreSQL Unicode;Server=db1;Database=shop", help: "An ODBC connection string without a password, or the name of a data source." },
   'sql.password': { form: "code", example: "{{secret.TOKEN}}", help: "The password, as a reference to a secret." },
   'sql.statement': { form: "code", example: "CALL close_day(?)", help: "The SQL statement. It is not a template: bind values with `?`." },
+  'sql.outbox': { form: "text", example: "rota_outbox", help: "Instead of a statement: the table whose rows set and cancel timers." },
   'sql.parameters': { form: "lines", example: ["{{instant}}"], help: "Templates for the `?` in the statement, in order; `null` is NULL." },
   'sql.once': { form: "flag", standard: false, help: "Makes the statement take effect exactly once, using a marker row in the same transaction." },
   'sql.transaction': { form: "flag", standard: true, help: "Whether the statement runs in a transaction." },

@@ -50,7 +50,8 @@ extension RunnerRequest {
     fileprivate var isUrgent: Bool {
         switch self {
         case .trust, .kill: true
-        case .hello, .hold, .start, .recorded, .callback, .deliver, .settled, .work, .giveBack,
+        case .hello, .hold, .start, .recorded, .callback, .deliver, .settled, .outbox, .work,
+            .giveBack,
             .handOver, .successor, .prune, .stop, .startBatch, .recordedBatch:
             false
         }

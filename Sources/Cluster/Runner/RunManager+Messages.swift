@@ -12,9 +12,12 @@ extension RunManager {
         return Sender(host: host, mailer: mailer)
     }
 
-    /// The requests to send messages whose runs still await the delivery outcome.
-    var messageOrders: [MessageOrder] {
-        runs.values.compactMap { ($0.task as? MessageRun)?.waiting }
+    /// What runs have asked of the node, and still await the outcome of.
+    var unansweredRequests: [RunnerEvent] {
+        runs.values.compactMap {
+            ($0.task as? MessageRun)?.waiting.map(RunnerEvent.messages)
+                ?? ($0.task as? SQLRun)?.pendingBatch.map(RunnerEvent.outbox)
+        }
     }
 
     /// Passes on the delivery outcome that the node reported for the messages of `run`.

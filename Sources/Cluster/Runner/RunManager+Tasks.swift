@@ -49,7 +49,12 @@ extension RunManager {
             scheduleSlowCallCheck()
             return HTTPRun(task, in: context, identity: identity, callback: callback)
         case .message(let task):
-            return try MessageRun(task, in: context, children: sqlChildren, submit: sendMessages)
+            return try MessageRun(
+                task,
+                in: context,
+                children: sqlChildren,
+                submit: { [sendToNode] in sendToNode(.messages($0)) }
+            )
         case .worker(let task):
             try awaitWorker(for: order, task)
             return nil
@@ -61,7 +66,13 @@ extension RunManager {
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)
-            return try SQLRun(request, at: tenantHost, children: sqlChildren, receive: receive)
+            return try SQLRun(
+                request,
+                at: tenantHost,
+                children: sqlChildren,
+                outbox: (run, { [sendToNode] in sendToNode(.outbox($0)) }),
+                receive: receive
+            )
         }
     }
 

@@ -94,8 +94,8 @@ package actor RunManager: EventLoopActor {
     var cancelledBy: MonotonicInstant?
     /// The ids of sendmail processes whose exit is being awaited.
     var mailers: Set<Int32> = []
-    /// Passes a run's messages to the node for sending.
-    var sendMessages: @Sendable (MessageOrder) -> Void = { _ in }
+    /// Asks the node for what a run needs of it, such as sending its messages.
+    var sendToNode: @Sendable (RunnerEvent) -> Void = { _ in }
     var reportSlowCalls: @Sendable ([RunID]) -> Void = { _ in }
     private var alarm: MonotonicInstant?
     /// The runs that await a check of whether their processes are gone.

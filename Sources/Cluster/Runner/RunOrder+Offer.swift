@@ -26,6 +26,12 @@ extension RunOrder {
         return text
     }
 
+    /// How many more attempts the job's `retries` allow after a failure of this one.
+    var retriesLeft: Int {
+        let free = grant.inputs[InputName.freeAttempts].flatMap { Int($0) } ?? 0
+        return max(0, spec.retries.limit - (grant.key.attempt - 1 - free))
+    }
+
     /// The payload of the run's timer, if it has one.
     var payload: String? { grant.cause.timer == nil ? nil : grant.inputs[InputName.payload] }
 
@@ -46,7 +52,8 @@ extension RunOrder {
             "job": .string(name.name), "handler": .string(task.handler),
             "instant": .string(scheduledTime), "attempt": .of(key.attempt),
             "shard": .string(key.shard.description), "payload": payload,
-            "key": .string(idempotencyKey),
+            "key": .string(idempotencyKey), "retries_left": .of(retriesLeft),
+            "guard": GuardRow(self).primaryKey,
         ]
         if given != nil || payload != .null {
             offer["payload_text"] = .string(

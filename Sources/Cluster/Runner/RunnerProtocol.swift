@@ -40,6 +40,8 @@ package enum RunnerRequest: Equatable, Sendable {
     case handOver(RunID)
     /// The new earliest start of a run that must not overlap with this one; since version 4.
     case successor(of: RunID, at: Instant)
+    /// The results of a ``RunnerEvent/outbox(_:)``; since version 7.
+    case outbox(OutboxMessage)
     case prune(LogRetention)
     /// End all runs after at most `grace`, respond with ``RunnerEvent/stopped``, and exit.
     case stop(grace: Duration)
@@ -79,6 +81,8 @@ package enum RunnerEvent: Equatable, Sendable {
     ///
     /// It precedes the reports of the runs that are given back for it, and a handshake's ``ready``.
     case hostError(String?)
+    /// Rows to apply, resent on every connection until they have results; since version 7.
+    case outbox(OutboxMessage)
     case stopped
 }
 
@@ -90,7 +94,8 @@ package enum RunnerEvent: Equatable, Sendable {
 /// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
 /// lets tasks continue through a store outage, and adds their local time. Version 5 adds reports of
 /// slow calls and batches of recorded runs. Version 6 adds batches of orders and of reports.
-/// Version 7 adds `node_loss: never` and host errors. No release had 4 or 5 as its newest version.
+/// Version 7 adds `node_loss: never`, host errors and outboxes. No release had 4 or 5 as its newest
+/// version.
 ///
 /// A node recognizes a runner of an earlier release by this number, so every release must raise it.
 package let runnerProtocolVersions = ProtocolVersions(1...7)
@@ -143,6 +148,8 @@ extension RunnerRequest {
         case recordedBatch = "recorded-batch"
         // Since version 6.
         case startBatch = "start-batch"
+        // Since version 7.
+        case outbox
     }
 
     package var line: [UInt8] { Line.bytes(of: encoded) }
@@ -159,6 +166,7 @@ extension RunnerRequest {
         case .deliver(let number, let delivery): (.deliver, Line(delivery.value, number: number))
         case .settled(let run, let outcome): (.settled, outcome.members(of: run))
         case .work(let number, let report): (.work, Line(report, number: number))
+        case .outbox(let results): (.outbox, results.members)
         case .giveBack(let run): (.giveBack, [.run: .string(run.text)])
         case .handOver(let run): (.handOver, [.run: .string(run.text)])
         case .successor(let run, let time):
@@ -221,6 +229,7 @@ extension RunnerRequest {
             let time = Instant(unixMilliseconds: line[.until]?.integer ?? 0)
             return line.run.map { .successor(of: $0, at: time) }
         case .handOver: return line.run.map { .handOver($0) }
+        case .outbox: return .outbox(OutboxMessage(line))
         case .giveBack: return .giveBack(RunID(line.text(.run)))
         }
     }
@@ -229,7 +238,7 @@ extension RunnerRequest {
 extension RunnerEvent {
     private enum MessageType: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
-        case unreadable
+        case unreadable, outbox
         case slowCalls = "slow-calls"
         case reportBatch = "report-batch"
         case hostError = "host-error"
@@ -253,6 +262,7 @@ extension RunnerEvent {
         case .messages(let order): (.messages, order.members)
         case .slowCalls(let runs): (.slowCalls, [.runs: .of(runs.map(\.text))])
         case .hostError(let error): (.hostError, error.map { [.message: .string($0)] } ?? [:])
+        case .outbox(let rows): (.outbox, rows.members)
         case .stopped: (.stopped, [:])
         }
     }
@@ -288,6 +298,7 @@ extension RunnerEvent {
         case .messages: return .messages(MessageOrder(line))
         case .slowCalls: return .slowCalls(line.runs)
         case .hostError: return .hostError(line[.message]?.string)
+        case .outbox: return .outbox(OutboxMessage(line))
         case .stopped: return .stopped
         }
     }
@@ -342,6 +353,16 @@ extension MessageOrder {
             values: line[.values]?.object?.compactMapValues(\.string) ?? [:],
             table: (line[.table]?.array ?? []).map { $0.array?.compactMap(\.string) ?? [] }
         )
+    }
+}
+
+extension OutboxMessage {
+    fileprivate var members: Line {
+        [.run: .string(run.text), .number: .integer(number), .table: items]
+    }
+
+    fileprivate init(_ line: Line) {
+        self.init(run: RunID(line.text(.run)), number: line.number ?? 0, items: line[.table] ?? [])
     }
 }
 

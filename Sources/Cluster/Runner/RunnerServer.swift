@@ -66,9 +66,9 @@ package actor RunnerServer: EventLoopActor {
             $0.fitness.report = { [weak self] error in
                 self?.assumeIsolated { $0.send(hostError: error) }
             }
-            $0.sendMessages = { [weak self] order in
+            $0.sendToNode = { [weak self] request in
                 self?.assumeIsolated {
-                    if $0.hasGreeted { $0.send(.messages(order)) }
+                    if $0.hasGreeted { $0.send(request) }
                 }
             }
         }
@@ -228,6 +228,8 @@ package actor RunnerServer: EventLoopActor {
                 if node === self.node { send(.tried(number, attempt)) }
             }
         case .settled(let run, let outcome): manager.assumeIsolated { $0.settle(run, outcome) }
+        case .outbox(let results):
+            manager.assumeIsolated { ($0.runs[results.run]?.task as? SQLRun)?.answer(results) }
         case .work(let number, let value):
             let report: WorkReport
             do { report = try WorkReport(forwarded: value) } catch {
@@ -276,9 +278,7 @@ package actor RunnerServer: EventLoopActor {
         if let error = manager.assumeIsolated({ $0.fitness.error }) { send(hostError: error) }
         node.send(RunnerEvent.ready.line)
         send(slowCalls: manager.assumeIsolated { $0.slowCalls })
-        for order in manager.assumeIsolated({ $0.messageOrders }) {
-            node.send(RunnerEvent.messages(order).line)
-        }
+        for request in manager.assumeIsolated({ $0.unansweredRequests }) { node.send(request.line) }
     }
 
     // MARK: Requests

@@ -144,6 +144,9 @@ package struct WorkerLease: Sendable {
                 retry: .zero
             )
         case .cancelled: return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
+        case .failed where item.isPostponed:
+            let reason = Reasons.endings.postponed(item.retry ?? .zero)
+            return End(state: .returned, reason: reason, retry: item.retry)
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
             let isFinal = item.retry ?? .zero < .zero

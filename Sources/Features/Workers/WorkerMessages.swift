@@ -75,6 +75,8 @@ package struct WorkReport: Sendable {
         }
         /// Whether the handler had failed before its worker cancelled it, if it did so at all.
         var isBeforeCancel: Bool { value["before_cancel"] == true }
+        /// Whether the handler has not failed, but asks for another attempt after ``retry``.
+        var isPostponed: Bool { value["postponed"] == true && retry.map { $0 >= .zero } == true }
         /// The item as the worker sent it.
         let value: Value
         /// Whether the worker wants to begin the run, which a leaving worker may not.

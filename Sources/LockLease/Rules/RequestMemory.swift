@@ -142,7 +142,7 @@ extension PackedReader {
     package mutating func outcomes(
         of items: [ClaimItem],
         id: RequestID,
-        runs: [RunID: RunRecord]
+        runs: [RunID: StoredRun]
     ) throws(StoreError) -> [ClaimOutcome] {
         var outcomes: [ClaimOutcome] = []
         for item in items {
@@ -189,17 +189,17 @@ extension [ClaimItem] {
     ///
     /// `digests` holds each run's job body digest; runs without one are omitted.
     package func outcomes(
-        of runs: [RunID: RunRecord],
+        of runs: [RunID: StoredRun],
         by session: SessionID,
         _ digests: [RunID: Digest]
     ) -> [ClaimOutcome]? {
-        let runs = runs.filter { $0.value.session == session }
+        let runs = runs.filter { $0.value.record.session == session }
         guard !runs.isEmpty else { return nil }
         return map { item in
             .won(
                 item.runIDs.compactMap { id in
                     guard let run = runs[id], let digest = digests[id] else { return nil }
-                    return Grant(run, fence: run.fence, digest: digest)
+                    return Grant(run, fence: run.record.fence, digest: digest)
                 }
             )
         }
@@ -207,7 +207,9 @@ extension [ClaimItem] {
 }
 
 extension Grant {
-    package init(_ run: RunRecord, fence: FencingToken, digest: Digest) {
+    package init(_ stored: StoredRun, fence: FencingToken, digest: Digest) {
+        let run = stored.record
         self.init(run: run.id, key: run.key, cause: run.cause, fence: fence, digest: digest)
+        freeAttempts = run.key.attempt - 1 - stored.lineage.retries
     }
 }

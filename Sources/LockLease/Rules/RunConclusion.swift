@@ -36,7 +36,7 @@ struct RunConclusion: Equatable {
         case .interruptedByDeploy where policy.nodeLoss == .never:
             end.state = .failed
             end.ending = report.ending.adding(note: Reasons.endings.repetitionForbidden())
-        case .interruptedByDeploy: next = restart
+        case .interruptedByDeploy, .postponed: next = restart
         case .failed: next = retry
         case .stoppedInOutage: next = repetition ?? retry
         case .unknown: next = repetition
@@ -57,6 +57,8 @@ enum EndKind {
     case stoppedInOutage
     /// Its worker was told to stop, and has cancelled the handler.
     case interruptedByDeploy
+    /// Its handler has asked to be run again later.
+    case postponed
     /// It may have done all of its work, a part, or none.
     case unknown
 }
@@ -64,6 +66,7 @@ enum EndKind {
 extension Completion {
     var kind: EndKind {
         switch state {
+        case .returned where ending.isPostponement: .postponed
         case .returned: ending.isInterruption ? .interruptedByDeploy : .neverBegan
         case .failed, .timedOut: .failed
         case .lost: ending.isStoppedInOutage ? .stoppedInOutage : .unknown

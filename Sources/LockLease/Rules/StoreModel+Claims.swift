@@ -210,10 +210,11 @@ extension StoreModel {
         record.values.pod = job.policy.flow?.site.map {
             PodReference(site: $0, job: job.name.name, run: id)
         }
-        runs[id] = StoredRun(record: record, lineage: lineage)
+        let stored = StoredRun(record: record, lineage: lineage)
+        runs[id] = stored
         openRuns.insert(id)
         emit(.claimed(record))
-        return Grant(run: id, key: key, cause: cause, fence: fence, digest: job.digest)
+        return Grant(stored, fence: fence, digest: job.digest)
     }
 
     /// When the approval began to wait, if the attempt `key` continues one that lost its node.

@@ -118,6 +118,7 @@ extension Grant {
             digest: digest
         )
         inputs = timer.plan.data.inputs
+        freeAttempts = attempt.number - 1 - timer.retries
         if timer.round > 1 { inputs[InputName.round] = "\(timer.round)" }
     }
 }

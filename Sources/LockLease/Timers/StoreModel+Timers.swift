@@ -155,6 +155,7 @@ extension StoreModel {
             return call.outcome.responses.append(TimerResponse(result: .wrongState, timer: timer))
         }
         let result: TimerResponse.Result
+        var isRepeated = false
         switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
         case .move(let time):
@@ -175,6 +176,7 @@ extension StoreModel {
         case .set(let setting) where setting.isDelivery && timer?.refusal?.mayBeRepeat == true:
             result = .kept
         case .set(let setting):
+            isRepeated = timer?.remembers(setting.requestToken) == true
             result = timer?.set(setting, at: now) ?? .created
             timer = timer ?? TimerRecord(id, setting, at: now)
         case .cancel:
@@ -183,7 +185,9 @@ extension StoreModel {
         }
         timer?.remember(result, of: change)
         if let timer { save(timer, &call) }
-        call.outcome.responses.append(TimerResponse(result: result, timer: timers[id]))
+        var response = TimerResponse(result: result, timer: timers[id])
+        response.isRepeated = isRepeated && result == .kept
+        call.outcome.responses.append(response)
     }
 
     /// Starts a refused delivery under its proper key, or updates the reason why it cannot start.

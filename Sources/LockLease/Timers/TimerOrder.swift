@@ -190,6 +190,8 @@ package struct TimerSetting: Equatable, Sendable {
     package var replaces = false
     /// Whether this is a webhook request, which takes the place of a refused one with its key.
     package var isDelivery = false
+    /// Whether it is an outbox row, which is the same work however late it is sent again.
+    package var isFromOutbox = false
     package var alias: Alias?
     /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
@@ -232,6 +234,8 @@ package struct TimerResponse: Equatable, Sendable {
     package let result: Result
     /// The timer's state after the change, without payloads, so that a batch's results are small.
     package let timer: TimerRecord?
+    /// Whether the timer was kept because an earlier attempt of the same request has set it.
+    package internal(set) var isRepeated = false
 
     init(result: Result, timer: TimerRecord?) {
         var timer = timer

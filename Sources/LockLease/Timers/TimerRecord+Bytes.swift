@@ -140,7 +140,10 @@ extension ByteWriter {
         put(attempt.exit) { $0.put($1) }
         put(attempt.ending.text)
         put(attempt.kill) { $0.put($1) }
-        put(each: attempt.ledgerKeys) { $0.put($1) }
+        // Only an open attempt has keys. Earlier releases keep this list of a closed one unread.
+        var results = attempt.results.map { "\($0)=\($1)" }.sorted()
+        if attempt.hasIncompleteResults { results.append("") }
+        put(each: attempt.state.isOpen ? attempt.ledgerKeys : results) { $0.put($1) }
     }
 }
 
@@ -183,7 +186,18 @@ extension ByteReader {
         attempt.exit = try optional { try $0.exit() }
         attempt.ending = RunEnding(legacyText: try text())
         attempt.kill = try optional { try $0.killOrder(of: run) }
-        attempt.ledgerKeys = try texts()
+        guard !attempt.state.isOpen else {
+            attempt.ledgerKeys = try texts()
+            return attempt
+        }
+        for entry in try texts().map(\.utf8) {
+            guard let sign = entry.firstIndex(of: UInt8(ascii: "=")) else {
+                attempt.hasIncompleteResults = true
+                continue
+            }
+            attempt.results[String(decoding: entry[..<sign], as: UTF8.self)] =
+                String(decoding: entry[sign...].dropFirst(), as: UTF8.self)
+        }
         return attempt
     }
 }

@@ -17,6 +17,7 @@ extension TimerRecord {
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
         requestToken = setting.requestToken
+        round = setting.round(at: now) ?? round
         if let alias = setting.alias { earlierRequestTokens = [alias.requestToken] }
         if refusal != nil { state = .failed }
     }
@@ -70,6 +71,8 @@ extension TimerRecord {
         } else {
             beginRound(wanted, at: now)
         }
+        // The end of a run in progress begins the next round.
+        if let own = setting.round(at: now) { round = state == .running ? own - 1 : own }
         return .replaced
     }
 
@@ -96,7 +99,7 @@ extension TimerRecord {
         remember(result == .started ? ~request : request)
     }
 
-    private func remembers(_ request: UInt64) -> Bool {
+    func remembers(_ request: UInt64) -> Bool {
         request == requestToken || earlierRequestTokens.contains(request)
     }
 
@@ -158,6 +161,9 @@ extension TimerRecord {
     mutating func begin(_ attempt: TimerAttempt) {
         firstDueTime = firstDueTime ?? at
         started += 1
+        if let last = attempts.indices.last {
+            (attempts[last].results, attempts[last].hasIncompleteResults) = ([:], false)
+        }
         attempts = (attempts + [attempt]).suffix(Self.attemptLimit)
         enter(.running, at: attempt.claimedAt)
     }
@@ -174,6 +180,8 @@ extension TimerRecord {
         attempt.ending = Self.shortened(completion.ending)
         attempt.finishedAt = attempt.finishedAt ?? now
         attempt.ledgerKeys = []
+        attempt.results = completion.results
+        attempt.hasIncompleteResults = !completion.dropped.isEmpty
         attempts.append(attempt)
         // An attempt that its node released before the task began does not count as a start.
         if completion.kind == .neverBegan { returned += 1 }
@@ -272,6 +280,17 @@ extension TimerRecord {
         fresh.earlierRequestTokens = earlierRequestTokens
         fresh.epoch = epoch
         self = fresh
+    }
+}
+
+extension TimerSetting {
+    /// The number of the round that this request begins; `nil` to count on from the last.
+    ///
+    /// Key, due time and round identify the work to its task. A key is free again only after
+    /// `timers.keep`, so counting from 1 is ambiguous only for a time that is long past.
+    fileprivate func round(at now: Instant) -> Int? {
+        let mayRepeatTime = time.resolved(from: now) + TimerSpec.shortestKeep <= now
+        return isFromOutbox || mayRepeatTime ? 1 << 48 + Int(requestToken % (1 << 48)) : nil
     }
 }
 

@@ -8,8 +8,10 @@ package enum InputName {
     package static let stateResult = "state"
     /// The input that holds the payload of the timer that started the run.
     package static let payload = RunVariable.payload.rawValue
-    /// The input that holds the timer's version number, if the timer has been replaced.
+    /// The input that holds ``TimerRecord/round``, unless that is 1.
     package static let round = "timer-round"
+    /// The input that holds how many earlier attempts have used no retry, if any.
+    package static let freeAttempts = "free-attempts"
     /// The size limit in bytes for the results passed to the next job, including their names.
     package static let resultByteLimit = 4_096
 

@@ -215,7 +215,9 @@ package struct RunRecord: Equatable, Sendable {
     package var reason: String { ending.text }
 
     /// Whether the task may have begun; it has not if the node gave the run back untouched.
-    package var hasBegun: Bool { state != .returned || ending.isInterruption }
+    package var hasBegun: Bool {
+        state != .returned || ending.isInterruption || ending.isPostponement
+    }
 }
 
 /// A durable order to end one run.

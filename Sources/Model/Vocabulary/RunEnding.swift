@@ -75,8 +75,11 @@ package struct RunEnding: Hashable, Sendable {
 extension RunEnding {
     /// Whether a planned stop of its worker ended the run, which may have done part of its work.
     ///
-    /// Other `returned` runs have not begun, or continue in their Pod.
+    /// Other `returned` runs are postponed, have not begun, or continue in their Pod.
     package var isInterruption: Bool { reason?.codes.first == Reasons.endings.workerStopped.code }
+
+    /// Whether the run was `returned` because its handler asked to be run again later.
+    package var isPostponement: Bool { reason?.codes.first == Reasons.endings.postponed.code }
 
     /// Whether Rota stopped the task, because the store or its node was away, and saw it stop.
     package var isStoppedInOutage: Bool { has(Reasons.endings.stoppedByRota.code) }

@@ -27,7 +27,9 @@ struct NodeAPI: Sendable {
     private var routes: [Route] {
         let shared =
             [.health, .readiness(checks), node.events.route] + LogRoutes(node.logProxy).routes
-        let timers = TimerRoutes(node.operations, at: node.name) { node.members }.routes
+        let timers = TimerRoutes(node.operations, logs: node.logProxy, at: node.name) {
+            node.members
+        }.routes
         let work = WorkRoutes(node: node).routes + WorkStartRoutes(node: node).routes
         return shared + ownRoutes + memberRoutes + work + timers
     }

@@ -486,6 +486,9 @@ package struct DispatchMachine: Sendable {
             let json = JSON.bytes(.object(job.executors.mapValues(Value.string)))
             order.grant.inputs[ExecutorTask.executorsInput] = String(decoding: json, as: UTF8.self)
         }
+        if grant.freeAttempts > 0 {
+            order.grant.inputs[InputName.freeAttempts] = "\(grant.freeAttempts)"
+        }
         order.body = job.body
         order.secrets = job.secrets
         order.localTime = localTime ?? scheduler.localTime(of: grant, job.spec)

@@ -17,6 +17,8 @@ extension RunnerConnection {
         case hostError(String?)
         /// A run asks the node to send its messages.
         case messages(MessageOrder, of: RunOrder)
+        /// A run of this job asks the node to apply rows of its outbox.
+        case outbox(OutboxMessage, of: ObjectKey)
         /// A run has ended whose output is to be mailed.
         indirect case output(RunReport, of: JobSpec)
     }

@@ -289,6 +289,9 @@ package actor RunnerConnection: EventLoopActor {
     /// Reports whether a run's messages were delivered.
     func settle(_ run: RunID, _ outcome: CallbackOutcome) { send(.settled(run, outcome)) }
 
+    /// Reports what became of the rows of a run's outbox.
+    func answer(_ results: OutboxMessage) { send(.outbox(results)) }
+
     package func prune(_ policy: LogRetention) {
         send(.prune(policy))
     }
@@ -515,6 +518,8 @@ package actor RunnerConnection: EventLoopActor {
         case .tried(let number, let attempt): completeDelivery(number, attempt)
         case .messages(let messages):
             if let order = ordered[messages.run] { notify(.messages(messages, of: order)) }
+        case .outbox(let rows):
+            if let order = ordered[rows.run] { notify(.outbox(rows, of: order.name)) }
         case .callback(let number, _) where number == pendingAck:
             queue.recordConfirmation()
             encodeNext()

@@ -11,7 +11,7 @@ extension RunOrder {
     ///
     /// Returns `nil` if that runner cannot execute the job.
     func adapted(toRunnerVersion version: Int64) -> RunOrder? {
-        if version < 7, spec.nodeLoss == .never { return nil }
+        if version < 7, spec.needsVersion7 { return nil }
         guard version < 4 else { return self }
         var order = self
         if version < 2 { order.spec.mailTo = [] }
@@ -30,6 +30,12 @@ extension RunOrder {
 }
 
 extension JobSpec {
+    fileprivate var needsVersion7: Bool {
+        ClusterFeature.allCases.contains {
+            $0.since >= ClusterFeature.outboxes.since && $0.isNeeded(by: self)
+        }
+    }
+
     /// Whether the job requires version 3 or later of the protocol between node and runner.
     var needsVersion3: Bool {
         ClusterFeature.allCases.contains {

@@ -189,13 +189,14 @@ extension PostgresLeaseStore {
         let ids = Parameter.texts(items.flatMap(\.runIDs))
         let runs = try loadSlice([
             .openRuns(where: "id=ANY($1)", [ids]), .closedRuns(where: "id=ANY($1)", [ids]),
-        ]).model.runs.mapValues(\.record)
+        ]).model.runs
         let outcomes: [ClaimOutcome]?
         if let packed {
             var reader = PackedReader(packed)
             outcomes = try reader.outcomes(of: items, id: id, runs: runs)
         } else {
-            outcomes = items.outcomes(of: runs, by: session, try digests(of: runs, slice.model))
+            let digests = try digests(of: runs.mapValues(\.record), slice.model)
+            outcomes = items.outcomes(of: runs, by: session, digests)
         }
         guard let outcomes else { return }
         slice.model.requests[id] = .claim(outcomes)

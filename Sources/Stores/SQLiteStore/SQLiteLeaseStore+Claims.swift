@@ -67,13 +67,13 @@ extension StoreFile {
         _ items: [ClaimItem],
         _ model: StoreModel
     ) throws(StoreError) -> [ClaimOutcome]? {
-        var runs: [RunID: RunRecord] = [:]
-        for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
+        var runs: [RunID: StoredRun] = [:]
+        for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run) }
         if var kept = try recordedOutcome(id) {
             return try kept.outcomes(of: items, id: id, runs: runs)
         }
         var digests: [RunID: Digest] = [:]
-        for run in runs.values { digests[run.id] = try digest(of: run, model) }
+        for (id, run) in runs { digests[id] = try digest(of: run.record, model) }
         return items.outcomes(of: runs, by: session, digests)
     }
 

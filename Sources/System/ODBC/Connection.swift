@@ -110,6 +110,14 @@ package final class Connection {
         return codbc_succeeded(code) != 0 && Int32(capability) == SQL_TC_ALL
     }
 
+    /// The database product, as its driver names it; empty if it does not.
+    package var product: String {
+        var name = [SQLWCHAR](repeating: 0, count: 128)
+        let bytes = SQLSMALLINT(name.count * MemoryLayout<SQLWCHAR>.size)
+        let code = unsafe SQLGetInfoW(handle, SQLUSMALLINT(SQL_DBMS_NAME), &name, bytes, nil)
+        return codbc_succeeded(code) != 0 ? String(terminated: name) : ""
+    }
+
     /// Creates a statement, which keeps this connection open for as long as it exists.
     package func statement() throws(ODBCError) -> Statement {
         guard let made = unsafe Self.allocate(.statement, under: handle) else {

@@ -27,6 +27,11 @@ package enum DetachedThread {
         pthread_detach(thread)
     }
 
+    /// Blocks the calling thread for up to a second; a signal may end the wait early.
+    package static func sleep(for duration: Duration) {
+        usleep(useconds_t(min(max(duration, .zero), .seconds(1)) / .microseconds(1)))
+    }
+
     /// Starts a thread that must be joined or detached; `code` is 0, or else the error number.
     static func create(_ body: @escaping @Sendable () -> Void) -> (thread: pthread_t, code: Int32) {
         let work = unsafe Unmanaged.passRetained(Work(body))

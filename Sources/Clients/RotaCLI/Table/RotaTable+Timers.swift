@@ -10,7 +10,7 @@ extension RotaTable {
             details:
                 "The job's spec must have the timers field. An existing timer with the same key is "
                 + "left unchanged, even if it has run or was cancelled.",
-            arguments: [Timers.job, Timers.key],
+            arguments: [Timers.job, Timers.newKey],
             options: [
                 Timers.delay, Timers.time.option, Timers.payload, StartCommands.parameter,
                 Timers.replace,
@@ -77,6 +77,16 @@ extension RotaTable {
             options: TimerChanges.Action.rerun.options,
             examples: [Example("rota timer rerun cancel-order 4711")]
         ).handled(by: TimerChanges.rerun),
+        Command(
+            "outbox schema",
+            "Print the SQL that creates the outbox in an application's database",
+            details: """
+                It also creates rota_guard, in which handlers record their work to commit it \
+                exactly once. This command needs no cluster.
+                """,
+            arguments: [OutboxSchema.database],
+            examples: [Example("rota outbox schema postgresql | psql shop")]
+        ).handled(by: OutboxSchema.print),
         Command(
             "hook log",
             "List the recent requests to a job's webhook",

@@ -17,6 +17,7 @@ package enum RotaTable {
             CommandGroup("job import", "Import jobs from other schedulers"),
             CommandGroup("run", "Past and current runs, and their output"),
             CommandGroup("timer", "One-off runs that applications schedule and cancel"),
+            CommandGroup("outbox", "The table through which a transaction sets and cancels timers"),
             CommandGroup("hook", "The requests that other services send to webhooks"),
             CommandGroup("backfill", "Runs for scheduled times in the past"),
             CommandGroup("window", "Maintenance windows, during which jobs do not start"),

@@ -10,6 +10,11 @@ internal import Vocabulary
 struct Timers: CommandHandler {
     static let job = Noun.job.argument("The job that the timer starts")
     static let key = Argument("KEY", "Your name for the timer, such as an order's number")
+    static let newKey = Argument(
+        "KEY",
+        "Your name for the timer, such as an order's number; by default a random one",
+        count: .optional
+    )
     static let time = TimeOption.future("at", "When the timer is due, such as 18:00")
     static let delay = Option.duration("in", "The delay until the timer is due, instead of --at")
     static let payload = Option.text("payload", "JSON", "JSON data to pass to the task")
@@ -44,10 +49,9 @@ struct Timers: CommandHandler {
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
         if given.has(Self.replace) { body.existing = OpenEnum(.replace) }
         body.latest = try session.time(Self.latest).map { .at($0) }
-        let request = Endpoints.setTimer(
-            try TimerPath(checking: given.value(Self.key), of: given.job),
-            body: body
-        )
+        let key =
+            given.values(Self.newKey).first ?? String(UInt64.random(in: 0 ... .max), radix: 36)
+        let request = Endpoints.setTimer(try TimerPath(checking: key, of: given.job), body: body)
         let view = try await api.changeOnce(request).response
         for warning in view.warnings { session.warn(warning.text.sanitized) }
         let due = view.due.map(times.withWeekday) ?? ""
@@ -88,6 +92,9 @@ struct Timers: CommandHandler {
         let written = timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self) }
         facts.add("payload", (timer.payloadText ?? written)?.sanitized.truncated(to: 400))
         facts.add("parameters", timer.parameters.sortedAssignments.joined(separator: " "))
+        facts.add("progress", timer.progress.map { "\($0.percent)% \($0.text.sanitized)" })
+        let results = timer.results.sortedAssignments + (timer.hasIncompleteResults ? ["…"] : [])
+        facts.add("results", results.joined(separator: " ").sanitized)
         facts.add("verdict", times.localized(timer.verdict))
         if [.failed, .expired].contains(timer.state.known) {
             facts.add("fix", "rota timer retry \(job) \(key.shellQuoted)")

@@ -4,6 +4,7 @@ internal import API
 internal import HTTPService
 internal import LockLease
 package import Gossip
+internal import LogSink
 package import Operations
 internal import Manifests
 internal import Platform
@@ -20,6 +21,7 @@ package struct TimerRoutes: Sendable {
     private static let listReadBytes = 16 << 20
 
     let operations: Operations
+    private let logs: LogProxy
     private let member: NodeName
     private let members: @Sendable () -> [Member]
     private let wait: @Sendable (ObjectKey, Instant?, Int) async -> Reason?
@@ -30,11 +32,13 @@ package struct TimerRoutes: Sendable {
     /// now or at a given future time. Its last argument is the build that has set the timer.
     package init(
         _ operations: Operations,
+        logs: LogProxy,
         at member: NodeName,
         among members: @escaping @Sendable () -> [Member],
         wait: @escaping @Sendable (ObjectKey, Instant?, Int) async -> Reason? = { _, _, _ in nil }
     ) {
         self.operations = operations
+        self.logs = logs
         self.member = member
         self.members = members
         self.wait = wait
@@ -93,7 +97,7 @@ package struct TimerRoutes: Sendable {
             builds: builds
         )
         return zip(outcomes, items).map { outcome, item in
-            var view = TimerChangeView(outcome, key: item.key)
+            var view = TimerChangeView(outcome, key: item.key ?? outcome.timer?.id.key.text ?? "")
             view.warnings = overlapWarnings(after: outcome, of: job)
             if [.retry, .rerun].contains(item.operation.known), let refusal = outcome.timer?.refusal
             {
@@ -175,6 +179,11 @@ package struct TimerRoutes: Sendable {
         let wait = timer.state == .waiting ? await wait(key, later, timer.plan.build) : nil
         var view = TimerView(timer, of: path.job, at: now, wait: wait)
         view.runs = timer.attempts.map { RunView(timer.record(of: $0)) }
+        if timer.state == .running, let run = timer.run,
+            let progress = await logs.facts(of: timer.record(of: run))?.progress
+        {
+            view.progress = RunView.Progress(percent: progress.percent, text: progress.text)
+        }
         return view
     }
 

@@ -36,6 +36,8 @@ extension TimerView {
         run = timer.run?.run
         reason = timer.failure?.label
         mayHaveRun = timer.mayHaveCompleted
+        results = timer.run?.results ?? [:]
+        hasIncompleteResults = timer.run?.hasIncompleteResults == true
         reasons = timer.reasons(at: now, wait: wait)
         verdict = reasons.map(\.text).joined(separator: "; ")
     }
@@ -106,6 +108,7 @@ extension TimerChangeView {
         guard let timer = answer.timer else { return }
         state = OpenEnum(timer.state)
         isUnknown = timer.isPlaceholder
+        isRepeated = answer.isRepeated
         due = isUnknown ? nil : (timer.next ?? timer.plan).due
         if answer.result == .moved, timer.state == .waiting { due = timer.at }
         run = timer.hasStarted ? timer.run?.run : nil

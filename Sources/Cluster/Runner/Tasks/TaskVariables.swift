@@ -62,6 +62,7 @@ enum TaskVariables {
             // Some servers reject requests without a user agent; RFC 9110, section 10.1.5.
             (name: "User-Agent", value: "rota/\(rotaVersion)"),
             (name: TraceContext.header, value: order.grant.trace.traceparent),
+            (name: "Rota-Attempt", value: "\(order.grant.key.attempt)"),
         ]
         guard !task.headers.isEmpty else { return defaults + ours }
         let reserved = ours.map { $0.name.lowercased() }

@@ -22,7 +22,7 @@ enum MasterAPI {
             StartRoutes(master: master).routes.map(\.markedIdempotent),
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
-            TimerRoutes(master.operations, at: master.name) {
+            TimerRoutes(master.operations, logs: master.logs, at: master.name) {
                 master.members
             } wait: { job, later, build in
                 await master.wait(ofTimersOf: job, at: later, build: build)

@@ -104,6 +104,10 @@ struct AppScope {
         let after = JobDocument.encodeSpec(new)
         let fields = Self.changedMembers(from: before, to: after)
         try requireListed(fields, of: job)
+        // An outbox whose name has no app in it sets the timers of the whole tenant.
+        if new.isOutbox, !fields.isEmpty, !job.hasPrefix(app.lowercased() + "/") {
+            throw refusal(job, Problems.apps.mayNotWrite("sql." + SQLTask.name(of: \.outbox)))
+        }
         for field in fields {
             switch rules[field] {
             case .anything?, nil: break

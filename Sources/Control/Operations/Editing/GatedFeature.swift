@@ -42,6 +42,7 @@ struct GatedFeature: Sendable {
             $0.hasExtendedFields
         },
         job(.secretURLs, "a secret in a URL", ClusterFeature.secretURLs.isNeeded),
+        job(.outboxes, "an outbox") { $0.isOutbox },
         job(.cycles, "a cycle or an anchor") { $0.hasCycleOrAnchor },
         job(.extendedPlaceholders, newNames, verb: "fill") { $0.hasNewerNames },
         Self(feature: .extendedPlaceholders, name: newNames, verb: "fill", kind: .template) {

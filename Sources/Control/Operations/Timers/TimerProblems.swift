@@ -174,6 +174,19 @@ package final class TimerProblems: Catalogue {
     )
     package let timerBatchSize = Sentence<Int>("timer-batch-size", "must have 1 to {limit} items")
 
+    package let outboxColumnInvalid = ProblemType<String, String>(
+        "outbox-column-invalid",
+        .fieldInvalid,
+        "The column {column} must hold {expected}."
+    )
+    package let outboxRowKept = Sentence<String, String, String>(
+        "outbox-row-kept",
+        "the timer {key} of {job} exists already and is {state}, so it was not set"
+    )
+    package let outboxCancelLate = Sentence<String, String>(
+        "outbox-cancel-late",
+        "the timer {key} of {job} had started before it was cancelled"
+    )
     package let noSuchHook = PlainProblemType(
         "no-such-hook",
         .notFound,

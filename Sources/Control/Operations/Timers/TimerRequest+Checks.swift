@@ -95,7 +95,9 @@ extension TimerItem {
         requestToken: UInt64,
         isKeyed: Bool
     ) throws(Problem) -> TimerChange {
-        let key = try TimerKey(given: key)
+        // A repeated request has the same token, and so gets the same key.
+        let chosen = operation.known == .set ? String(requestToken, radix: 36) : ""
+        let key = try TimerKey(given: key ?? chosen)
         var unused = request
         var change: TimerChange
         // Different operations need different tokens, even with the same idempotency key and body.

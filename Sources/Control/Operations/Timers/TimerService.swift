@@ -45,7 +45,7 @@ package struct TimerService: OperationService {
             throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
         }
         func auditEntry(for operation: TimerItem.Operation, ifAtLeast least: Int) -> [LedgerWrite] {
-            let keys = items.filter { $0.operation == operation }.map(\.key)
+            let keys = items.filter { $0.operation == operation }.compactMap(\.key)
             guard keys.count >= least else { return [] }
             let named = keys.prefix(10).map { "timer: \($0.sanitized)" }
             let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])

@@ -78,6 +78,13 @@ package final class OverdueReasons: Catalogue {
         "end-refused",
         "the end of run {run}[[ of the job {job}]] is not recorded: {error}"
     )
+    package let pausedOutbox = Sentence<String>(
+        "overdue-outbox",
+        """
+        the job is paused, so the rows of its outbox set and cancel no timers; to go on, run \
+        rota job resume {job}
+        """
+    )
     package let firstPing = Sentence<Instant>(
         "overdue-first-ping",
         """

@@ -25,9 +25,11 @@ package struct Obligation: Sendable {
         case firstPing(UID, Instant)
         /// Start the runs that were missed during a maintenance window.
         case catchUp(window: String)
+        /// Drain an outbox whose job is paused, while its application goes on writing rows.
+        case pausedOutbox(UID)
 
         /// The groups of work of which only a limited number are tracked.
-        enum Kind { case scheduledTime, start, run, ping, catchUp }
+        enum Kind { case scheduledTime, start, run, ping, catchUp, outbox }
 
         var kind: Kind {
             switch self {
@@ -36,6 +38,7 @@ package struct Obligation: Sendable {
             case .kill, .timeout, .takeover, .podDeletion, .podRequest: .run
             case .missingPing, .firstPing: .ping
             case .catchUp: .catchUp
+            case .pausedOutbox: .outbox
             }
         }
     }
@@ -98,7 +101,7 @@ package struct Obligation: Sendable {
         switch work {
         case .kill(let run), .timeout(let run), .takeover(let run), .podDeletion(let run, _): run
         case .podRequest(let run, _): run
-        case .scheduledTime, .start, .missingPing, .firstPing, .catchUp: nil
+        case .scheduledTime, .start, .missingPing, .firstPing, .catchUp, .pausedOutbox: nil
         }
     }
 
@@ -121,6 +124,7 @@ package struct Obligation: Sendable {
         case .takeover(let run): texts.takeover(run)
         case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name, time)
         case .podRequest(let run, let error): texts.podRequest(run, error, job.name, time)
+        case .pausedOutbox: texts.pausedOutbox(job.name)
         case .missingPing: texts.missingPing()
         case .firstPing(_, let due): texts.firstPing(due)
         case .catchUp(let window): texts.catchUp(window, cause)

@@ -46,7 +46,9 @@ struct ObligationFinder {
             + repeatedGiveBacks(snapshot.jobs) + overdueRuns(snapshot.runs.map(\.run))
             + stuckCatchUps()
             + snapshot.jobs.compactMap { job in job.missingPing.flatMap { job.obligation($0) } }
-        let owed = all.filter {
+        let outboxes = snapshot.jobs.filter { $0.isPaused && $0.spec?.isOutbox == true }
+            .compactMap { $0.obligation(.pausedOutbox($0.uid)) }
+        let owed = (all + outboxes).filter {
             !$0.isExcused || former.contains($0.work) && listed.contains($0.job)
         }
         return Dictionary(grouping: owed, by: \.work.kind).values.flatMap {

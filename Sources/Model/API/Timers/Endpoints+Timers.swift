@@ -211,14 +211,14 @@ package struct TimerItem: PayloadStruct {
         case set, cancel, retry, move, rerun
     }
 
-    package var key = ""
+    package var key: String?
     package var operation = OpenEnum(Operation.set)
     package var expectedState: OpenEnum<TimerState>?
     package var request = TimerRequest()
 
     package init() {}
 
-    package init(_ operation: Operation, _ key: String, _ request: TimerRequest = TimerRequest()) {
+    package init(_ operation: Operation, _ key: String?, _ request: TimerRequest = TimerRequest()) {
         self.key = key
         self.operation = OpenEnum(operation)
         self.request = request
@@ -226,7 +226,12 @@ package struct TimerItem: PayloadStruct {
 
     package static let table = FieldTable<Self>(
         [
-            .always("key", \.key, "The timer's key.", as: "4711").markedRequired,
+            .optional(
+                "key",
+                \.key,
+                "The timer's key; for `set`, Rota chooses one by default.",
+                as: "4711"
+            ),
             .defaulted(
                 "op",
                 \.operation,

@@ -39,6 +39,9 @@ package struct TimerView: PayloadStruct {
     package var run: RunID?
     package var reason: String?
     package var mayHaveRun = false
+    package var progress: RunView.Progress?
+    package var results: [String: String] = [:]
+    package var hasIncompleteResults = false
     package var verdict = ""
     package var reasons: [Reason] = []
     package var runs: [RunView]?
@@ -96,6 +99,18 @@ package struct TimerView: PayloadStruct {
             \.mayHaveRun,
             "Whether the failed timer may already have run before a restore or upgrade."
         ),
+        .optional("progress", \.progress, "How far a running timer is; omitted in lists."),
+        .defaulted(
+            "results",
+            \.results,
+            "The results that the last attempt has set, once it has ended.",
+            as: ["rows": "12"]
+        ),
+        .defaulted(
+            "results_incomplete",
+            \.hasIncompleteResults,
+            "Whether results are missing, because a timer keeps only 4 KiB of them."
+        ),
         .always(
             "verdict",
             \.verdict,
@@ -123,6 +138,7 @@ package struct TimerChangeView: PayloadStruct {
     package var due: Instant?
     package var run: RunID?
     package var isUnknown = false
+    package var isRepeated = false
     package var warnings: [Reason] = []
 
     package static let table = FieldTable<Self>([
@@ -140,6 +156,12 @@ package struct TimerChangeView: PayloadStruct {
             "unknown",
             \.isUnknown,
             "Whether there was no timer with this key; a cancellation then only blocks the key.",
+            as: true
+        ),
+        .defaulted(
+            "repeated",
+            \.isRepeated,
+            "With `kept`: whether an earlier request with this `Idempotency-Key` has set it.",
             as: true
         ),
         .defaulted(

@@ -105,6 +105,8 @@ package struct OffersView: PayloadStruct {
         package var timer: String?
         package var traceparent: String?
         package var ifUnresponsive: OpenEnum<Remedy>?
+        package var retriesLeft: Int?
+        package var guardRow: [String: String]?
 
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run id, to be used in reports."),
@@ -147,6 +149,18 @@ package struct OffersView: PayloadStruct {
                 as: "00-5b8aa5a2d2c872e8321cf37308d69df2-051581bf3cb55c13-01"
             ),
             .optional(
+                "retries_left",
+                \.retriesLeft,
+                "How many more attempts may follow a failure of this one.",
+                as: 2
+            ),
+            .optional(
+                "guard",
+                \.guardRow,
+                "The primary key of the row in `rota_guard` that records this work as done.",
+                as: ["job": "UID", "instant": "2026-12-01T01:00:00Z"]
+            ),
+            .optional(
                 "deaf",
                 \.ifUnresponsive,
                 "With `exit`, the worker must exit if a cancelled handler is still running "
@@ -173,6 +187,7 @@ package struct ReportRequest: PayloadStruct {
         package var retryMilliseconds: Int?
         package var isPayloadUnreadable = false
         package var isBeforeCancel = false
+        package var isPostponed = false
         package var text = ""
         package var offset = 0
 
@@ -201,6 +216,13 @@ package struct ReportRequest: PayloadStruct {
                 "payload_unreadable",
                 \.isPayloadUnreadable,
                 "With a `retry_ms` of -1: whether this build cannot read the payload.",
+                as: true
+            ),
+            .defaulted(
+                "postponed",
+                \.isPostponed,
+                "With `failed` and `retry_ms`: the handler asks for another attempt, which uses no "
+                    + "retry.",
                 as: true
             ),
             .defaulted(

@@ -39,6 +39,8 @@ extension JobSpec: Document {
         )
         .then(ScheduleList.readParameters)
         .then(completeTimers)
+        .then(completeOutbox)
+        .checked(checkOutbox)
         .checked(checkScopes)
         .checked(checkFlow)
         .checked(checkTimers)

@@ -11,7 +11,7 @@ extension TimerSpec: Document {
         Field(
             "keep",
             \.keep,
-            .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
+            .duration(in: shortestKeep...(.seconds(400 * 86_400))),
             help: """
                 How long the key of a done, cancelled or expired timer cannot start another run. \
                 Done and cancelled timers are then removed; expired ones stay.

@@ -7,6 +7,9 @@ extension SQLTask: Document {
     package static let blank = Self(connection: "", statement: "")
 
     package static let table = FieldTable<Self>(statementFields, executionFields)
+        .choosing(for: "SQL task") {
+            $0.report(\.statement, Reasons.validation.fieldMissing(statementAdvice))
+        }
 
     private static let connectionAdvice =
         "an ODBC connection string, or the name of a data source"
@@ -40,7 +43,17 @@ extension SQLTask: Document {
             example: "CALL close_day(?)"
         )
         .known(as: "query")
-        .required(write: statementAdvice),
+        .alternative(),
+        Field(
+            "outbox",
+            \.outbox,
+            .text(bytes: Limits.tagBytes).only("a table's name, such as rota_outbox") {
+                $0.wholeMatch(of: /([A-Za-z_][A-Za-z0-9_]*\.)?[A-Za-z_][A-Za-z0-9_]*/) != nil
+            },
+            help: "Instead of a statement: the table whose rows set and cancel timers.",
+            example: "rota_outbox"
+        )
+        .alternative(),
         Field(
             "parameters",
             \.parameters,

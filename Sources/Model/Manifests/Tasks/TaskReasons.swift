@@ -109,6 +109,13 @@ package final class TaskReasons: Catalogue {
         "credentials-in-url",
         "a user or password in the URL would be exposed; write them in http.credentials instead"
     )
+    package let notWithOutbox = PlainSentence(
+        "not-with-outbox",
+        """
+        a job with sql.outbox drains its table all the time, one run after another, and cannot \
+        have this setting; remove it
+        """
+    )
     package let onceWithMessage = PlainSentence(
         "once-with-message",
         """

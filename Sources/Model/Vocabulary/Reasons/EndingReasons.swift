@@ -179,6 +179,10 @@ package final class EndingReasons: Catalogue {
         "worker-stopped",
         "its worker {worker} was told to stop, and handed it back"
     )
+    package let postponed = Sentence<Duration>(
+        "postponed",
+        "its handler asked to be run again after {delay}"
+    )
     /// The run was waiting for approval, and another node takes over the wait.
     package let approvalMoved = Sentence<NodeName>(
         "approval-moved",

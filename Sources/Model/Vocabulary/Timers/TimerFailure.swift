@@ -73,7 +73,7 @@ extension TimerRecord {
         if waitsForOwnBuild {
             return TimerFailure("waits for build \(plan.build)", message: last?.ending.text)
         }
-        guard let last else { return nil }
+        guard let last, !last.ending.isPostponement else { return nil }
         let message = last.ending.text.isEmpty ? nil : last.ending.text
         guard last.state == .failed else {
             return TimerFailure(last.state.rawValue, message: message)

@@ -90,6 +90,10 @@ package struct TimerAttempt: Equatable, Sendable {
     package var ledgerKeys: [String] = []
     /// The extra time that the attempt may continue without the store, fixed when it was claimed.
     package var outageGrace = Duration.zero
+    /// What the task has set with `::set`; kept only until the next attempt begins.
+    package var results: [String: String] = [:]
+    /// Whether the task has set further results, which were too large to keep.
+    package var hasIncompleteResults = false
 
     package init(run: RunID, of job: ObjectKey) {
         self.run = run
@@ -124,6 +128,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var state = TimerState.waiting
     /// The earliest start time if the timer is waiting; otherwise the time it entered its state.
     package var at: Instant
+    /// Differs between the rounds of a key, and is 0 for a placeholder; it is not a count.
     package var round = 1
     /// How many attempts this round has begun.
     package var started = 0
@@ -188,6 +193,7 @@ package struct TimerRecord: Equatable, Sendable {
             ending: attempt.ending,
             kill: attempt.kill
         )
+        record.values.results = attempt.results
         if !plan.data.parameters.isEmpty, attempts.suffix(started).contains(attempt) {
             record.values.inputs = InputName.inputs(ofParameters: plan.data.parameters)
         }

@@ -2,6 +2,8 @@
 
 /// The settings that let callers set timers: one-off starts of the job, each with its own payload.
 package struct TimerSpec: Hashable, Sendable {
+    package static let shortestKeep = Duration.seconds(60)
+
     /// How long a done or cancelled timer is kept; expired ones stay as long as the job accepts
     /// timers.
     package var keep = Duration.seconds(86_400)

@@ -125,7 +125,7 @@ struct ClaimAttempt {
         var grants: [Grant] = []
         for one in granted {
             guard ids.indices.contains(one.index),
-                let run = slice.model.runs[ids[one.index]]?.record, run.session == session
+                let run = slice.model.runs[ids[one.index]], run.record.session == session
             else { return nil }
             grants.append(Grant(run, fence: one.fence, digest: digest))
         }

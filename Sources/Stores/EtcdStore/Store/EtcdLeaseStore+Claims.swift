@@ -266,7 +266,7 @@ extension EtcdLeaseStore {
         for run in ids.compactMap({ slice.model.runs[$0]?.record }) {
             digests[run.id] = try await digest(of: run, slice.model)
         }
-        let runs = slice.model.runs.mapValues(\.record).filter { digests[$0.key] != nil }
+        let runs = slice.model.runs.filter { digests[$0.key] != nil }
         attempt.recover(attempt.openItems.outcomes(of: runs, by: attempt.session, digests))
     }
 

@@ -15,11 +15,7 @@ struct GuardRow: Equatable {
     private enum Key: String { case job, instant, fence, run }
 
     /// Creates the table; run only if it is missing, as SQL Server and others lack `IF NOT EXISTS`.
-    static let definition = """
-        CREATE TABLE rota_guard (job VARCHAR(64) NOT NULL, \
-        instant VARCHAR(64) NOT NULL, fence BIGINT NOT NULL, run VARCHAR(64) NOT NULL, \
-        PRIMARY KEY (job, instant))
-        """
+    static let definition = "CREATE TABLE rota_guard (\(SQLTask.guardColumns))"
 
     let job: String
     /// The scheduled time, followed by the shard or timer if several runs share that time.
@@ -57,6 +53,11 @@ struct GuardRow: Equatable {
             .run: .string(run),
         ]
         return members.value
+    }
+
+    /// The columns that identify the work, for a handler that writes the row itself.
+    var primaryKey: Value {
+        ([.job: .string(job), .instant: .string(scheduledTime)] as KeyedMapping<Key>).value
     }
 
     /// What an existing guard row means for this attempt.

@@ -24,7 +24,7 @@ package enum SQLProcess {
         let hooks = Hooks()
         do throws(SystemError) {
             try DetachedThread.start("rota-sql") {
-                guard let request = readRequest() else { Terminal.exit(2) }
+                guard let request = readLine().map({ SQLRequest($0) }) else { Terminal.exit(2) }
                 hooks.send(.ended(SQLWork(request: request, hooks: hooks).run()))
                 Terminal.exit(0)
             }
@@ -37,8 +37,8 @@ package enum SQLProcess {
         return 1
     }
 
-    /// Reads the request; `nil` if the runner has disconnected or there is none.
-    private static func readRequest() -> SQLRequest? {
+    /// Reads the runner's next message; `nil` if it has disconnected or there is none.
+    private static func readLine() -> Value? {
         var line: [UInt8] = []
         while line.last != 0x0A {
             switch Socket.standardInput.read(atMost: 65_536) {
@@ -47,7 +47,7 @@ package enum SQLProcess {
             case .end, .failed: return nil
             }
         }
-        return JSON.parseIfValid(line, limit: line.count).map { SQLRequest($0) }
+        return JSON.parseIfValid(line, limit: line.count)
     }
 
     /// Lets the statement's thread send output to the runner, and lets TERM cancel its work.
@@ -101,6 +101,15 @@ package enum SQLProcess {
         }
 
         func addNote(_ text: String) { send(.note(text)) }
+
+        /// Has the node apply rows of an outbox, and blocks until it has a result for each.
+        func apply(_ rows: [OutboxRow]) throws(SQLFailure) -> [OutboxRow.Result] {
+            send(.outbox(.array(rows.map(\.value))))
+            guard let results = SQLProcess.readLine()?.array, results.count == rows.count else {
+                throw SQLFailure("it was cancelled before it finished")
+            }
+            return results.map(OutboxRow.Result.init)
+        }
 
         /// Flushes the printed output, then sends `reply`.
         func send(_ reply: SQLReply) {

@@ -1,6 +1,8 @@
 // The messages from a statement's process to the runner.
 
+internal import Documents
 internal import Sealing
+internal import Vocabulary
 
 /// One line from ``SQLProcess``: a letter for its kind, and its bytes in base64.
 enum SQLReply: Equatable, Sendable {
@@ -8,6 +10,8 @@ enum SQLReply: Equatable, Sendable {
     case note(String)
     /// The header or the next row of the table that was asked for.
     case row([String])
+    /// A list of ``OutboxRow``s, for whose results the process waits.
+    case outbox(Value)
     /// The last reply.
     case ended(SQLEnd)
 
@@ -15,6 +19,7 @@ enum SQLReply: Equatable, Sendable {
         case output = "o"
         case note = "n"
         case row = "r"
+        case outbox = "x"
         case succeeded = "s"
         case noRows = "0"
         case failed = "f"
@@ -34,6 +39,9 @@ enum SQLReply: Equatable, Sendable {
         case .row:
             let cells = bytes.split(separator: Self.cellEnd, omittingEmptySubsequences: false)
             self = .row(cells.dropLast().map { String(decoding: $0, as: UTF8.self) })
+        case .outbox:
+            guard let rows = JSON.parseIfValid(bytes, limit: bytes.count) else { return nil }
+            self = .outbox(rows)
         case .succeeded: self = .ended(.succeeded)
         case .noRows: self = .ended(.noRows)
         case .failed: self = .ended(.failed(String(decoding: bytes, as: UTF8.self)))
@@ -46,6 +54,7 @@ enum SQLReply: Equatable, Sendable {
         case .output(let bytes): Self.line(.output, bytes)
         case .note(let text): Self.line(.note, Array(text.utf8))
         case .row(let cells): Self.line(.row, cells.flatMap { Array($0.utf8) + [Self.cellEnd] })
+        case .outbox(let rows): Self.line(.outbox, JSON.bytes(rows))
         case .ended(.succeeded): Self.line(.succeeded, [])
         case .ended(.noRows): Self.line(.noRows, [])
         case .ended(.failed(let why)): Self.line(.failed, Array(why.utf8))

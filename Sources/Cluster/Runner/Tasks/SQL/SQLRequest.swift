@@ -1,13 +1,14 @@
 // The request from the runner to the process that executes a statement.
 
 internal import Documents
+internal import LockLease
 internal import Platform
 internal import Vocabulary
 
 /// One SQL task with everything filled in, secrets included.
 struct SQLRequest: Equatable, Sendable {
     private enum Key: String {
-        case connection, password, statement, parameters, transaction, table
+        case connection, password, statement, parameters, transaction, table, outbox, until
         case skipsWithoutRows = "skips_without_rows"
         case rowLimit = "row_limit"
         case guardRow = "guard"
@@ -19,6 +20,8 @@ struct SQLRequest: Equatable, Sendable {
     let guardRow: GuardRow?
     /// Whether the rows are returned as a table instead of being logged.
     var wantsTable = false
+    /// For an outbox, when to end so that the job's next run need not wait.
+    private(set) var drainsUntil = MonotonicInstant(sinceBoot: .zero)
 
     /// - Throws: ``SpawnError/forbidden(_:)`` if a template variable has no value on this node, or
     ///   the host does not allow the connection.
@@ -40,6 +43,9 @@ struct SQLRequest: Equatable, Sendable {
         }
         self.task = task
         guardRow = spec.once ? GuardRow(order) : nil
+        guard spec.outbox != nil else { return }
+        let lateness = max(.zero, order.grant.key.scheduledTime.duration(to: SystemClock.wall))
+        drainsUntil = SystemClock.monotonic + (SQLTask.outboxPeriod - lateness - .milliseconds(100))
     }
 
     /// Decodes ``value`` without validation, since both ends are the same program.
@@ -50,6 +56,8 @@ struct SQLRequest: Equatable, Sendable {
             statement: members.text(.statement)
         )
         task.password = members[.password]?.string
+        task.outbox = members[.outbox]?.string
+        drainsUntil = MonotonicInstant(sinceBoot: .milliseconds(members[.until]?.integer ?? 0))
         task.parameters = (members[.parameters]?.array ?? []).map(\.string)
         task.skipsWithoutRows = members[.skipsWithoutRows] == true
         task.isTransaction = members[.transaction] == true
@@ -63,7 +71,8 @@ struct SQLRequest: Equatable, Sendable {
     var value: Value {
         let members: KeyedMapping<Key> = [
             .connection: .string(task.connection), .password: .of(task.password),
-            .statement: .string(task.statement),
+            .statement: .string(task.statement), .outbox: .of(task.outbox),
+            .until: .integer(drainsUntil.sinceBoot.milliseconds),
             .parameters: .array(task.parameters.map { .of($0) }),
             .skipsWithoutRows: .bool(task.skipsWithoutRows),
             .transaction: .bool(task.isTransaction), .rowLimit: .of(task.rowLimit),

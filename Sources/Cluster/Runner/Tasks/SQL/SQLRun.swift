@@ -4,7 +4,18 @@ internal import Documents
 internal import LogSink
 internal import Platform
 internal import Synchronization
-internal import Vocabulary
+package import Vocabulary
+
+/// A batch of ``OutboxRow``s on its way from a run to its node, or their results on the way back.
+package struct OutboxMessage: Equatable, Sendable {
+    package let run: RunID
+    /// Counts the batches of the run.
+    let number: Int64
+    package let items: Value
+
+    /// The response to this batch.
+    package func with(_ results: Value) -> Self { Self(run: run, number: number, items: results) }
+}
 
 /// A running SQL statement.
 ///
@@ -16,22 +27,29 @@ final class SQLRun: RunningTask {
         var tableBytes = 0
         var end: SQLEnd?
         var signal: EndSignal?
+        var batches: Int64 = 0
+        var pendingBatch: OutboxMessage?
     }
 
     private let child: SQLChild
     private let receive: TaskReceiver
+    private let outbox: (run: RunID, submit: @Sendable (OutboxMessage) -> Void)?
     private let state = Mutex(State())
 
     /// Starts the statement; its events arrive after this returns.
+    ///
+    /// For a task that drains an `outbox`, `submit` passes each batch of rows to the node.
     ///
     /// - Throws: ``SpawnError`` if nothing was started, including when the host forbids it.
     init(
         _ request: SQLRequest,
         at host: TenantHost,
         children: SQLChildren,
+        outbox: (run: RunID, submit: @Sendable (OutboxMessage) -> Void)? = nil,
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
         self.receive = receive
+        self.outbox = request.task.outbox == nil ? nil : outbox
         child = try children.take(at: host)
         child.listen { self.handle($0) }
         child.channel.send(JSON.bytes(request.value))
@@ -40,12 +58,23 @@ final class SQLRun: RunningTask {
     /// The header and the rows, once a request for a table has succeeded.
     var table: [[String]] { state.withLock(\.table) }
 
+    /// The rows that await their results, which must be resent to a restarted node.
+    var pendingBatch: OutboxMessage? { state.withLock(\.pendingBatch) }
+
+    /// Passes the node's results on, unless they answer a batch that has had its results.
+    func answer(_ results: OutboxMessage) {
+        guard pendingBatch?.number == results.number else { return }
+        state.withLock { $0.pendingBatch = nil }
+        child.channel.send(JSON.bytes(results.items))
+    }
+
     var processID: Int32? { child.process.processID }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.signal = signal }
         // A process that is being stopped must not block on its output.
         resumeOutput()
+        if let pendingBatch { answer(pendingBatch.with(.null)) }
         child.process.endTree(signal, in: snapshot)
     }
 
@@ -89,6 +118,19 @@ final class SQLRun: RunningTask {
         case .output(let bytes): receive(.output(.out, bytes))
         case .note(let text): receive(.note(text))
         case .ended(let end): state.withLock { $0.end = end }
+        case .outbox(let rows):
+            guard let outbox else { return false }
+            let batch = state.withLock { state in
+                state.batches += 1
+                let batch = OutboxMessage(run: outbox.run, number: state.batches, items: rows)
+                state.pendingBatch = batch
+                return batch
+            }
+            if state.withLock(\.signal) == nil {
+                outbox.submit(batch)
+            } else {
+                answer(batch.with(.null))
+            }
         case .row(let cells):
             return state.withLock { state in
                 state.tableBytes += cells.reduce(1) { $0 + $1.utf8.count + 1 }

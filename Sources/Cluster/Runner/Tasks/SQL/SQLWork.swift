@@ -30,11 +30,16 @@ struct SQLWork {
         }
     }
 
-    /// Returns the number of rows found and changed; `nil` if an earlier attempt did the work.
+    /// Returns the number of rows found and changed; `nil` if no statement had to be run.
     private func perform(table: inout [[String]]) throws -> Int? {
         try hooks.check()
         let session = try connect()
         try hooks.check()
+        if let outbox = task.outbox {
+            var drain = OutboxDrain(outbox, on: session, hooks: hooks)
+            try drain.run(until: request.drainsUntil)
+            return nil
+        }
         guard task.isTransaction else {
             try session.commitEachStatement()
             return try runStatement(on: session, table: &table)

@@ -1,0 +1,158 @@
+// The work of an SQL task that turns the rows of an outbox table into timers.
+
+internal import ODBC
+internal import Platform
+internal import Vocabulary
+
+/// Reads rows, has the node apply them, and deletes them, for as long as its run lasts.
+///
+/// Each statement commits by itself, so no lock is held while the node works. After a crash the
+/// rows are sent again, which changes nothing. No position is kept, so a late commit is not missed.
+struct OutboxDrain {
+    /// The pause after finding no rows, which bounds both the delay and the load on the database.
+    private static let pollInterval = Duration.milliseconds(250)
+    /// A batch ends at this size, so that it fits into a message and a commit.
+    private static let batchBytes = 512 << 10
+    private static let noteLimit = 100
+
+    private let table: String
+    private let connection: Connection
+    private let hooks: SQLProcess.Hooks
+    /// How many rows are read at once; fewer while they are large.
+    private var limit = OutboxRow.batchLimit
+    private var applied = 0
+    private var notes = 0
+    private var refusedCount = 0
+    private var firstRefusal: String?
+
+    init(_ table: String, on connection: Connection, hooks: SQLProcess.Hooks) {
+        (self.table, self.connection, self.hooks) = (table, connection, hooks)
+    }
+
+    /// Drains until `deadline`, and tries each row that was refused earlier once more.
+    ///
+    /// - Throws: If the database or the node fails, and at the end if rows stay refused.
+    mutating func run(until deadline: MonotonicInstant) throws {
+        try connection.commitEachStatement()
+        if ["MariaDB", "MySQL"].contains(connection.product) {
+            // This makes changes go by the key. A scan would wait for every uncommitted row.
+            try run("SET SESSION sql_safe_updates = 1")
+        }
+        // Refused rows take turns with new ones, so that many of them delay nothing.
+        var retriedThrough: Int64? = -.max
+        var refusedNow: Set<Int64> = []
+        repeat {
+            if let last = retriedThrough {
+                let rows = try read(where: "error IS NOT NULL AND id > \(last)")
+                    .filter { !refusedNow.contains($0.id) }
+                retriedThrough = rows.last?.id
+                try send(rows)
+            }
+            let rows = try read(where: "error IS NULL")
+            let refused = try send(rows)
+            if retriedThrough != nil { refusedNow.formUnion(refused) }
+            if rows.isEmpty, retriedThrough == nil {
+                let left = SystemClock.monotonic.duration(to: deadline)
+                DetachedThread.sleep(for: min(Self.pollInterval, left))
+            }
+        } while SystemClock.monotonic < deadline || retriedThrough != nil
+        if applied > 0 { hooks.addNote("rows applied: \(applied)") }
+        guard let firstRefusal else { return }
+        let summary = "refused rows in \(table): \(refusedCount); \(firstRefusal)"
+        // `rota status` shows the last line of the log.
+        hooks.addNote(summary)
+        throw SQLFailure(summary)
+    }
+
+    /// The first rows that meet `condition`, except those behind a refused row of their key.
+    private mutating func read(where condition: String) throws -> [(id: Int64, row: OutboxRow)] {
+        // A driver may hold the whole result in memory. Text that is cut here is too long anyway.
+        let columns = OutboxRow.Column.allCases.map {
+            [.payload, .parameters].contains($0)
+                ? "SUBSTR(\($0.rawValue), 1, \(Statement.valueLimit + 1))" : $0.rawValue
+        }
+        let statement = try run(
+            """
+            SELECT \(columns.joined(separator: ", ")) FROM \(table) o WHERE \(condition) \
+            AND NOT EXISTS (SELECT 1 FROM \(table) r WHERE r.error IS NOT NULL AND r.job = o.job \
+            AND r.timer_key = o.timer_key AND r.id < o.id) ORDER BY id LIMIT \(limit)
+            """
+        )
+        var rows: [(id: Int64, row: OutboxRow)] = []
+        var bytes = 0
+        while bytes < Self.batchBytes, try statement.advance() {
+            let cells = try statement.cells().map(\.outboxText)
+            let row = OutboxRow(.array(cells.map { .of($0) }))
+            guard let id = row[.id].flatMap({ Int64($0) }) else {
+                throw SQLFailure("the column id of \(table) must hold whole numbers")
+            }
+            bytes += cells.reduce(0) { $0 + ($1?.utf8.count ?? 0) }
+            rows.append((id, row))
+        }
+        limit = bytes < Self.batchBytes ? min(limit * 2, OutboxRow.batchLimit) : rows.count
+        return rows
+    }
+
+    /// Applies `rows` and updates the table; returns the ids of those that were refused.
+    @discardableResult
+    private mutating func send(_ rows: [(id: Int64, row: OutboxRow)]) throws -> [Int64] {
+        guard !rows.isEmpty else { return [] }
+        var (done, refused) = ([Int64](), [Int64]())
+        var newErrors: [String: [Int64]] = [:]
+        for ((id, row), result) in zip(rows, try hooks.apply(rows.map(\.row))) {
+            switch result {
+            case .waiting: break
+            case .applied(let note):
+                done.append(id)
+                if let note { addNote("row \(id): \(note)") }
+            case .refused(let reason):
+                refused.append(id)
+                firstRefusal = firstRefusal ?? "row \(id): \(reason)"
+                addNote("row \(id) is refused: \(reason)")
+                if row[.error] != reason { newErrors[reason, default: []].append(id) }
+            }
+        }
+        func list(_ ids: [Int64]) -> String { ids.map(String.init).joined(separator: ", ") }
+        for (reason, ids) in newErrors {
+            try run("UPDATE \(table) SET error = ? WHERE id IN (\(list(ids)))", [reason])
+        }
+        // Row-level security can hide rows from a deletion, which would then be sent for ever.
+        if !done.isEmpty,
+            try run("DELETE FROM \(table) WHERE id IN (\(list(done)))").changedRows == 0
+        {
+            throw SQLFailure(
+                "no row of \(table) could be deleted; check the user's rights, and that only one "
+                    + "job drains the table"
+            )
+        }
+        applied += done.count
+        refusedCount += refused.count
+        return refused
+    }
+
+    @discardableResult
+    private func run(_ sql: String, _ values: [String?] = []) throws -> Statement {
+        let statement = try connection.statement()
+        try hooks.begin(statement.canceller)
+        defer { hooks.endStatement() }
+        try statement.run(sql, values)
+        return statement
+    }
+
+    private mutating func addNote(_ text: String) {
+        notes += 1
+        if notes <= Self.noteLimit { hooks.addNote(text) }
+    }
+}
+
+extension Cell {
+    /// The value as text; a cut one ends in a control character, so that no check accepts it.
+    fileprivate var outboxText: String? {
+        switch self {
+        case .null: nil
+        case .text(let text, let isTruncated): isTruncated ? text + "\u{1}" : text
+        case .bytes(let bytes, let isTruncated):
+            String(decoding: bytes + (isTruncated ? [1] : []), as: UTF8.self)
+        }
+    }
+}

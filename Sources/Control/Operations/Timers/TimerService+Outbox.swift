@@ -1,0 +1,165 @@
+// Applies the rows of an application's outbox table to its timers.
+
+internal import API
+internal import Documents
+internal import LockLease
+internal import Sealing
+package import Vocabulary
+
+extension TimerService {
+    /// The most rows of one key in a batch. A timer remembers 32 requests, and must recognize all
+    /// of these if the batch is sent again.
+    private static let rowsPerKey = 16
+
+    /// Applies `rows` with the rights of the job `outbox`, and returns a result for each.
+    ///
+    /// An outbox named `APP/…` reaches the jobs of that app, and any other those of its tenant.
+    /// Rows may be applied again without effect. No row overtakes an earlier one of its key.
+    ///
+    /// - Complexity: One commit for each job that the rows name.
+    package func apply(_ rows: [OutboxRow], from outbox: ObjectKey) async -> [OutboxRow.Result] {
+        var caller = Caller(onBehalfOf: outbox.name, in: outbox.tenant, via: "outbox")
+        caller.app = outbox.name.firstIndex(of: "/").map { String(outbox.name[..<$0]) }
+        let batch = rows.indices.prefix(OutboxRow.batchLimit)
+        return await withTaskGroup(of: [Int: OutboxRow.Result].self) { [caller] group in
+            for (job, own) in Dictionary(grouping: batch, by: { rows[$0][.job] ?? "" }) {
+                group.addTask { await apply(own, of: rows, to: job, as: caller) }
+            }
+            var results = [OutboxRow.Result](repeating: .waiting, count: rows.count)
+            for await part in group { for (index, result) in part { results[index] = result } }
+            return results
+        }
+    }
+
+    /// Applies the `rows` at `indices`, which all name `job`; those that must wait get no result.
+    private func apply(
+        _ indices: [Int],
+        of rows: [OutboxRow],
+        to job: String,
+        as caller: Caller
+    ) async -> [Int: OutboxRow.Result] {
+        var results: [Int: OutboxRow.Result] = [:]
+        var sent: [Int]?
+        do throws(Problem) {
+            let responses = try await changeTimers(of: caller.job(job), as: caller) {
+                spec,
+                record in
+                var context = TimerContext(job: job, spec: spec, now: clock.now)
+                context.payloadForm = try await timerBatcher.payloadForm(of: record)
+                let (changes, refusals) = Self.changes(for: indices, of: rows, in: context)
+                // After an edit of the job, the responses so far must still fit the same rows.
+                let accepted = changes.map(\.index)
+                guard sent ?? accepted == accepted else {
+                    throw Problems.timers.timerJobChanging(job)
+                }
+                (sent, results) = (accepted, refusals)
+                return changes.map(\.change)
+            }
+            for (index, response) in zip(sent ?? [], responses) {
+                results[index] = OutboxRow.Result(response, of: caller.job(job))
+            }
+        } catch {
+            for index in indices { results[index] = OutboxRow.Result(error) }
+        }
+        return results
+    }
+
+    /// Checks the `rows` at `indices`, and leaves out those that must wait for an earlier one.
+    private static func changes(
+        for indices: [Int],
+        of rows: [OutboxRow],
+        in context: TimerContext
+    ) -> (changes: [(index: Int, change: TimerChange)], refusals: [Int: OutboxRow.Result]) {
+        var changes: [(index: Int, change: TimerChange)] = []
+        var refusals: [Int: OutboxRow.Result] = [:]
+        var room: [TimerKey: Int] = [:]
+        for index in indices {
+            let key = TimerKey(rows[index][.key] ?? rows[index][.uid] ?? "")
+            guard room[key] != 0 else { continue }
+            do throws(Problem) {
+                changes.append((index, try rows[index].change(in: context)))
+                room[key, default: rowsPerKey] -= 1
+            } catch {
+                refusals[index] = OutboxRow.Result(error)
+                room[key] = 0
+            }
+        }
+        return (changes, refusals)
+    }
+}
+
+extension OutboxRow {
+    fileprivate func change(in context: TimerContext) throws(Problem) -> TimerChange {
+        let uid = try required(.uid, "a text that no other row ever has") { $0.isEmpty ? nil : $0 }
+        let token = Hashing.digest(Array(uid.utf8)).low
+        let operation = try required(.operation, "set, replace or cancel", Operation.init)
+        let keyForm = "1 to \(TimerKey.byteLimit) bytes without control characters"
+        guard operation != .cancel else {
+            let key = try required(.key, keyForm, TimerKey.init(checking:))
+            return modified(TimerChange(.cancel, key)) { $0.requestToken = token }
+        }
+        let key = try optional(.key, keyForm, TimerKey.init(checking:)) ?? TimerKey(uid)
+        let timeForm = "a time with a zone, such as 2026-12-01T06:00:00Z"
+        let delay = try optional(.delay, "a number of seconds below a billion") { text in
+            Double(text).flatMap { abs($0) < 1e9 ? Duration.seconds($0) : nil }
+        }
+        var request = TimerRequest()
+        request.at = try required(.due, timeForm, Self.time) + (delay ?? .zero)
+        request.existing = operation == .replace ? OpenEnum(.replace) : nil
+        request.payload = try optional(.payload, "JSON of at most 64 KiB") { text in
+            JSON.portable(text).map { $0 == .null ? $0 : .verbatim(text) }
+        }
+        request.parameters = try optional(.parameters, "a JSON object") {
+            JSON.parseIfValid(Array($0.utf8))
+        }
+        var context = context
+        context.link = self[.traceparent].flatMap(TraceContext.init(traceparent:))
+        context.builds = try optional(.builds, "APP=BUILD", AppBuilds.init) ?? AppBuilds()
+        var setting = try request.setting(in: context, requestToken: token)
+        setting.isFromOutbox = true
+        return TimerChange(.set(setting), key)
+    }
+
+    /// Reads RFC 3339, and what a database makes of a time, as in `2026-12-01 06:00:00+01`.
+    private static func time(_ text: String) -> Instant? {
+        let text = text.replacing(" ", with: "T", maxReplacements: 1)
+        return Instant(iso8601: text) ?? Instant(iso8601: text + ":00")
+    }
+
+    private func optional<Content>(
+        _ column: Column,
+        _ expected: String,
+        _ parse: (String) -> Content?
+    ) throws(Problem) -> Content? {
+        self[column] == nil ? nil : try required(column, expected, parse)
+    }
+
+    private func required<Content>(
+        _ column: Column,
+        _ expected: String,
+        _ parse: (String) -> Content?
+    ) throws(Problem) -> Content {
+        if let content = self[column].flatMap(parse) { return content }
+        throw Problems.timers.outboxColumnInvalid(column.rawValue, expected)
+    }
+}
+
+extension OutboxRow.Result {
+    fileprivate init(_ problem: Problem) { self = .refused(problem.detail.sanitized) }
+
+    fileprivate init(_ response: TimerResponse, of job: ObjectKey) {
+        guard let timer = response.timer else {
+            self.init(Problems.timers.tooManyTimers(job.tenant))
+            return
+        }
+        let key = timer.id.key.text
+        let note: Reason? =
+            switch response.result {
+            case .kept where !response.isRepeated:
+                Problems.timers.outboxRowKept(key, job.name, timer.state.rawValue)
+            case .started: Problems.timers.outboxCancelLate(key, job.name)
+            default: nil
+            }
+        self = .applied(note: note?.text)
+    }
+}

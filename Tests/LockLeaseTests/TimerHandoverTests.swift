@@ -1,0 +1,86 @@
+// What a timer tells its handler, and what it keeps of the handler's work.
+
+import LockLease
+import Testing
+import Vocabulary
+
+@Suite struct `A timer that hands work over` {
+    private func finish(
+        _ timers: TimerBench,
+        _ grant: Grant,
+        as state: RunState,
+        _ reason: Reason? = nil,
+        results: [String: String] = [:]
+    ) async throws {
+        var end = Completion(
+            run: grant.run,
+            fence: grant.fence,
+            state: state,
+            ending: RunEnding(reason)
+        )
+        end.results = results
+        if !results.isEmpty { end.dropped = ["large": .total] }
+        _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps the last results, and uses no retry to postpone`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1, "node_loss": "never"])
+        try await timers.set()
+        let later = Reasons.endings.postponed(.zero)
+        let ends: [(RunState, Reason?)] = [
+            (.returned, later), (.failed, nil), (.returned, later), (.succeeded, nil),
+        ]
+        var freeAttempts: [Int] = []
+        for (state, reason) in ends {
+            let grant = try #require(try await timers.take().first)
+            freeAttempts.append(grant.freeAttempts)
+            try await finish(
+                timers,
+                grant,
+                as: state,
+                reason,
+                results: ["end": "=\(state)", "empty": ""]
+            )
+        }
+        let timer = try await timers.timer()
+        #expect(freeAttempts == [0, 1, 1, 2] && timer.state == .done)
+        #expect(
+            timer.attempts.map(\.results) == [[:], [:], [:], ["end": "=succeeded", "empty": ""]]
+        )
+        #expect(timer.run?.hasIncompleteResults == true)
+    }
+
+    /// The identity of the work of one setting, after which the timer is forgotten.
+    private func work(of setting: TimerSetting, _ timers: TimerBench) async throws -> String {
+        try await timers.change(.set(setting))
+        let grant = try #require(try await timers.take().first)
+        try await finish(timers, grant, as: .succeeded)
+        _ = try await timers.order(.purge(.done, through: .endOfTime, limit: 1))
+        return "\(grant.key.scheduledTime) \(grant.inputs[InputName.round] ?? "")"
+    }
+
+    @Test func `is new work if its key and time are used again, but not if its row is`()
+        async throws
+    {
+        let timers = try await TimerBench(.model)
+        let row = modified(timers.setting(0)) { $0.isFromOutbox = true }
+        let first = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
+        timers.bench.advance(to: 60)
+        let second = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
+        #expect(first[0] == second[0] && Set(first + second).count == 3)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `tells a repeated request from a key that is taken`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let setting = timers.setting(5)
+        let changes = [setting, setting, timers.setting(5)].map {
+            TimerChange(.set($0), TimerKey("k"))
+        }
+        let outcome = try await timers.order(
+            .change(changes, revision: timers.revision, capacity: 1)
+        )
+        #expect(outcome.responses.map(\.isRepeated) == [false, true, false])
+    }
+}

@@ -1,0 +1,128 @@
+import API
+import LockLease
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The rows of an outbox` {
+    private typealias Cells = [OutboxRow.Column: String]
+
+    private let shop: Workshop
+
+    init() async throws {
+        shop = try Workshop()
+        for job in ["shop/mail", "bank/mail"] {
+            try await shop.make(job, ["shell": "cat", "timers": [:]])
+        }
+    }
+
+    private func apply(
+        _ rows: [Cells],
+        from outbox: String = "shop/outbox"
+    ) async -> [OutboxRow.Result] {
+        let rows = rows.enumerated().map { number, given in
+            let usual: Cells = [
+                .uid: "row\(number)", .job: "shop/mail", .operation: "set",
+                .due: "2030-01-01T00:00:00Z",
+            ]
+            return OutboxRow(.array(OutboxRow.Column.allCases.map { .of(given[$0] ?? usual[$0]) }))
+        }
+        return await shop.operations.timers.apply(rows, from: Caller.editor.job(outbox))
+    }
+
+    private func timer(_ key: String) async throws -> TimerRecord {
+        try await shop.operations.timers.timer(key, of: "shop/mail", as: .editor)
+    }
+
+    @Test(
+        arguments: [
+            ([.due: "2030-01-01 02:00:00.000001+02"], 0), ([.due: "2030-01-01 00:00:00.000Z"], 0),
+            ([.delay: "1800"], 1_800), ([.delay: "1.0e3", .payload: "null"], 1_000),
+        ] as [([OutboxRow.Column: String], Int64)]
+    )
+    func `give times as databases write them`(
+        cells: [OutboxRow.Column: String],
+        seconds: Int64
+    ) async throws {
+        #expect(await apply([cells]) == [.applied(note: nil)])
+        let plan = try await timer("row0").plan
+        #expect(
+            plan.due == Instant(unixSeconds: 1_893_456_000 + seconds) && plan.data.payload.isEmpty
+        )
+    }
+
+    @Test(
+        arguments: [
+            ([.due: "2030-01-01 00:00:00"], "due"), ([.due: "2300-01-01T00:00:00Z"], "100 years"),
+            ([.delay: "nan"], "delay_seconds"), ([.operation: "delete"], "op"),
+            ([.payload: "{"], "payload"),
+            ([.parameters: #"{"day": 1}"#], "day"), ([.uid: ""], "uid"), ([.builds: "7"], "builds"),
+            ([.payload: "\"\(String(repeating: "é", count: 40_000))\""], "limit"),
+        ] as [([OutboxRow.Column: String], String)]
+    )
+    func `wait behind a refused row of their key`(
+        cells: [OutboxRow.Column: String],
+        words: String
+    ) async {
+        let results = await apply([cells.merging([.key: "k"]) { $1 }, [.key: "k"], [.key: "other"]])
+        #expect(results[0].value.string?.contains(words) == true, "\(results[0])")
+        #expect(results.dropFirst() == [.waiting, .applied(note: nil)])
+    }
+
+    @Test func `change nothing when they are sent again`() async throws {
+        let replacements = (1...40).map {
+            [.key: "k", .operation: "replace", .payload: "\($0)"] as Cells
+        }
+        let rows = [[:], [.key: "k"], [.key: "k", .operation: "cancel"]] + replacements
+        let first = await apply(rows)
+        let timers = try await [timer("row0"), timer("k")]
+        #expect(await apply(rows) == first && first.last == .waiting)
+        #expect(try await [timer("row0"), timer("k")] == timers)
+    }
+
+    @Test func `say that a key was taken`() async {
+        let results = await apply([[.key: "k"], [.key: "k"]])
+        let note = "the timer k of shop/mail exists already and is waiting, so it was not set"
+        #expect(results == [.applied(note: nil), .applied(note: note)])
+    }
+
+    @Test(arguments: [("shop/outbox", [true, false]), ("outbox", [true, true])])
+    func `reach the jobs of their app, or else of their tenant`(
+        outbox: String,
+        reached: [Bool]
+    ) async {
+        let results = await apply([[:], [.job: "bank/mail"]], from: outbox)
+        #expect(results.map { $0 == .applied(note: nil) } == reached)
+    }
+
+    @Test(arguments: [("shop/outbox", true), ("shop", false)])
+    func `cannot be given the whole tenant by an app's token`(name: String, isTaken: Bool) async {
+        let spec: Value = ["sql": ["connection": "db", "outbox": "rota_outbox"]]
+        let editor = modified(Caller.editor) { $0.app = "shop" }
+        let added = await ifSuccessful {
+            try await shop.operations.jobs.add(name, spec, as: editor)
+        }
+        #expect((added != nil) == isTaken)
+    }
+
+    @Test(
+        arguments: [
+            ["schedule": "@hourly"], ["overlap": "allow"], ["shards": 2], ["timers": [:]],
+            ["timeout": "5s"],
+            ["last_day": "2030-01-01"], ["sql": ["connection": "db", "outbox": "a; DROP TABLE b"]],
+            ["sql": ["connection": "db", "outbox": "a", "once": true]],
+            ["sql": ["connection": "db", "outbox": "a", "statement": "SELECT 1"]],
+        ] as [[String: Value]]
+    )
+    func `have a job that nothing interrupts`(fields: [String: Value]) async {
+        let spec: Value = ["sql": ["connection": "db", "outbox": "rota_outbox"]]
+        let problem = await #expect(throws: Problem.self) {
+            try await shop.make("outbox", spec.with(fields))
+        }
+        #expect(
+            problem?.errors.count == 1
+                && problem?.errors[0].pointer.contains(fields.keys.joined()) == true
+        )
+    }
+}
