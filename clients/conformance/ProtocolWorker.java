@@ -5,12 +5,17 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import rota.Failed;
 import rota.Jobs;
+import rota.Later;
+import rota.NewTimer;
 import rota.RotaJob;
 import rota.Run;
 import rota.Skip;
+import rota.TimerChange;
 import rota.Timers;
 import rota.Worker;
 
@@ -83,6 +88,7 @@ final class ProtocolWorker {
             case "skip" -> throw new Skip("nothing to do");
             case "fail" -> throw new Failed("busy").retryAfter(Duration.ofMillis(1_500));
             case "never" -> throw new Failed("hopeless").withoutRetry();
+            case "later" -> throw new Later(Duration.ofMillis(1_500));
             case "throw" -> throw new AssertionError("out of stock");
             default -> {}
         }
@@ -121,6 +127,18 @@ final class ProtocolWorker {
         Timers timers = new Timers("shop/later");
         run.set("set", timers.set(key, Duration.ofSeconds(90), Map.of("order", 7)));
         run.set("cancelled", timers.cancel(key));
+    }
+
+    @RotaJob("answers")
+    void answers(Run run, String key) throws Exception {
+        Timers timers = new Timers("shop/later");
+        NewTimer now = NewTimer.of(null);
+        List<TimerChange> changes =
+                new ArrayList<>(timers.addAll(List.of(now, now.key("kept"), now.key("repeated"))));
+        List.of("cancelled", "started", "unknown").forEach(one -> changes.add(timers.tryCancel(one)));
+        run.set("results", String.join(" ", changes.stream().map(one -> one.result().name()).toList()));
+        run.set("rows", timers.await(key, Duration.ofSeconds(60)).results().get("rows"));
+        run.set("more", timers.get("absent").isEmpty() + " " + run.isLastAttempt());
     }
 
     @RotaJob("start")

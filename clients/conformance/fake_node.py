@@ -94,6 +94,13 @@ class Book:
     violations: list[str] = field(default_factory=list)
 
 
+def timer_result(item: Object) -> Object:
+    """Some keys name the answer that they get."""
+    answers: dict[str, Object] = {key: {"result": key} for key in ("kept", "cancelled")}
+    answers |= {"repeated": {"result": "kept", "repeated": True}, "unknown": {"result": "cancelled", "unknown": True}}
+    return answers.get(item["key"], {"result": "started" if item.get("op") == "cancel" else "created"})
+
+
 class FakeNode(ThreadingHTTPServer):
     """Serves from its making until `close`."""
 
@@ -168,7 +175,14 @@ class FakeNode(ThreadingHTTPServer):
         if request.path == "/v1/work:report":
             return 200, self.report(request.body)
         if request.path.endswith("/timers:batch"):
-            return 200, {"items": [{"result": "started" if item.get("op") == "cancel" else "created"} for item in request.body["items"]]}
+            return 200, {"items": [timer_result(item) for item in request.body["items"]]}
+        if "/timers/" in request.path:
+            # A timer is in its outbox at first, then runs, and then is done.
+            looks = len(self.sent(request.path))
+            if looks == 1:
+                return 404, {"code": "no-such-timer", "detail": "there is no such timer"}
+            view = {"job": "shop/later", "key": "k", "due": STARTED_INSTANT, "attempts": 1}
+            return 200, view | ({"state": "running"} if looks == 2 else {"state": "done", "results": {"rows": "12"}})
         if request.path == "/v1/work:start":
             return 202, {"job": request.body["job"], "instant": STARTED_INSTANT}
         if request.path == "/v1/work:result":
@@ -227,13 +241,16 @@ class Connection(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
     server: FakeNode
 
+    def do_GET(self) -> None:
+        self.do_POST()
+
     def do_POST(self) -> None:
-        size = int(self.headers.get("Content-Length", 1))
+        size = int(self.headers.get("Content-Length", 0 if self.command == "GET" else 1))
         assert size <= REPORT_LIMIT, "a request is larger than 1 MiB"
         if len(body := self.rfile.read(size)) < size:
             raise ConnectionResetError
         headers = {name.lower(): value for name, value in self.headers.items()}
-        request = Request(self.path, headers, json.loads(body.decode(), parse_float=Decimal), body, self.server)
+        request = Request(self.path, headers, json.loads(body.decode() or "{}", parse_float=Decimal), body, self.server)
         self.has_sent_headers = False
         status, answer = self.server.answer(request, self)
         if self.server.loses(request):

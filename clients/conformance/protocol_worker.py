@@ -6,7 +6,7 @@ import time
 from datetime import timedelta
 from decimal import Decimal
 
-from rota_worker import Cancelled, Failed, Jobs, Run, Skip, Timers, UnreadablePayload, Worker
+from rota_worker import Cancelled, Failed, Jobs, Later, NewTimer, Run, Skip, Timers, UnreadablePayload, Worker
 
 build = int(os.environ.get("BUILD", 0))
 worker = Worker("shop", build=build)
@@ -36,6 +36,7 @@ def end(run: Run) -> None:
         "skip": Skip("nothing to do"),
         "fail": Failed("busy", retry=1.5),
         "never": Failed("hopeless", retry=False),
+        "later": Later(1.5),
         "throw": RuntimeError("out of stock"),
     }
     if run.payload in errors:
@@ -61,6 +62,16 @@ async def set_timers(run: Run) -> None:
     timers = Timers("shop/later")
     run.set("set", timers.set(run.payload, 90, {"order": 7}))
     run.set("cancelled", timers.cancel(run.payload))
+
+
+@worker.on("answers")
+def answers(run: Run) -> None:
+    timers = Timers("shop/later")
+    changes = [*timers.add_all([NewTimer(), NewTimer(key="kept"), NewTimer(key="repeated")])]
+    changes += [timers.try_cancel(key) for key in ("cancelled", "started", "unknown")]
+    run.set("results", " ".join(change.result.value for change in changes))
+    run.set("rows", timers.wait(run.payload, 60).results["rows"])
+    run.set("more", f"{timers.get('absent') is None} {run.is_last_attempt}")
 
 
 @worker.on("echo")

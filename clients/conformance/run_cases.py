@@ -18,6 +18,8 @@ def handlers_know_their_run_and_end_as_they_say(scene: Scene) -> None:
     ends(scene.node.offer("end", "fail"), "failed", "busy", 1500)
     ends(scene.node.offer("end", "never"), "failed", "hopeless", -1)
     ends(scene.node.offer("end", "throw"), "failed", "out of stock")
+    later = scene.node.offer("end", "later").wait_for_end()
+    equal([later.get(field) for field in ("state", "retry_ms", "postponed")], ["failed", 1500, True])
     unreadable = scene.node.offer("end", {"not": "a text"}).wait_for_end()
     equal([unreadable.get(field) for field in ("state", "retry_ms", "payload_unreadable", "before_cancel")], ["failed", -1, True, True])
     # No double holds this fence.
@@ -267,6 +269,16 @@ def a_timer_is_set_once_and_links_to_its_run(scene: Scene) -> None:
     equal(setting.headers.get("traceparent"), TRACEPARENT)
     first, repeated, second = (request.headers["idempotency-key"] for request in (lost, setting, cancel))
     assert first == repeated != second
+
+
+@case
+def the_answers_about_timers_are_passed_on(scene: Scene) -> None:
+    scene.start()
+    log = ends(scene.node.offer("answers", "订单/7", retries_left=0), "succeeded").log
+    lines = ["::set results=set existed set intime toolate unknown", "::set rows=12", "::set more=true true"]
+    equal(log.lower().replace("-", "").replace("_", "").splitlines(), lines)
+    equal(len(scene.node.sent("timers:batch")[0].body["items"]), 3)
+    equal(urllib.parse.unquote(scene.node.sent("/timers/")[0].path.split("/")[5]), "订单/7")
 
 
 @case

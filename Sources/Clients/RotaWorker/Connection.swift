@@ -6,6 +6,10 @@ internal import Synchronization
 
 /// Where the nodes are, and the worker's token.
 public struct Connection: Sendable {
+    /// For so long, every connection of this process tries a node that has failed only last.
+    private static let avoidance = Duration.seconds(300)
+    private static let failures = Mutex<[String: ContinuousClock.Instant]>([:])
+
     /// The nodes' addresses, beginning at a random one so that applications spread over them.
     let urls: [String]
     private let givenToken: String?
@@ -38,6 +42,17 @@ public struct Connection: Sendable {
 
     var token: String { givenToken ?? tokenFile?.read().token ?? "" }
 
+    /// The nodes that have not failed lately, and then the others, the oldest failure first.
+    private var preferredURLs: [String] {
+        let (failures, forgotten) = (
+            Self.failures.withLock { $0 }, ContinuousClock.now - Self.avoidance
+        )
+        func failure(_ url: String) -> ContinuousClock.Instant {
+            max(failures[url] ?? forgotten, forgotten)
+        }
+        return urls.sorted { failure($0) < failure($1) }
+    }
+
     /// An error response from a node.
     struct ErrorResponse: Error, CustomStringConvertible {
         let status: Int
@@ -50,6 +65,7 @@ public struct Connection: Sendable {
         var isTransient: Bool { status == 429 || status >= 500 || isFromMaster }
 
         var isFromMaster: Bool { code == "workers-ask-nodes" }
+        var isNoSuchTimer: Bool { code == "no-such-timer" }
     }
 
     /// The open connections, which all copies of a ``Connection`` share.
@@ -60,13 +76,14 @@ public struct Connection: Sendable {
     /// Sends a change to the nodes in turn, under one idempotency key, until one decides it.
     ///
     /// One address may lead to several nodes, so there are more attempts than addresses. If all
-    /// fail, the error begins with `doubt`, which says what is unknown.
+    /// fail, the error begins with `doubt`, which says what is unknown. Without a body it is a GET.
     func change(
-        _ body: [String: JSON],
+        _ body: [String: JSON]?,
         at path: String,
         headers: [(name: String, value: String)] = [],
         doubt: String
     ) async throws -> JSON {
+        let urls = preferredURLs
         guard !urls.isEmpty else { throw WorkerError("there is no node URL; set ROTA_URL") }
         let headers = headers + [(name: "Idempotency-Key", value: UUID().uuidString)]
         var lastError = ""
@@ -75,8 +92,9 @@ public struct Connection: Sendable {
             if attempt >= urls.count { try await Task.sleep(for: .milliseconds(100)) }
             let url = urls[attempt % urls.count]
             do {
-                return try await post(body, to: url + path, within: .seconds(10), headers: headers)
+                return try await ask(url, path, body, within: .seconds(10), headers: headers)
             } catch let error as ErrorResponse where error.status < 500 {
+                if error.isNoSuchTimer { return .null }
                 lastError = error.description
                 if !error.isTransient { break }
             } catch {
@@ -88,9 +106,63 @@ public struct Connection: Sendable {
         throw WorkerError(isInDoubt ? "\(doubt). \(lastError)" : lastError)
     }
 
+    /// Repeats a request with growing pauses, until `isFinished` accepts the response.
+    func poll(
+        _ body: [String: JSON]?,
+        at path: String,
+        for subject: String,
+        timeout: Duration,
+        until isFinished: (JSON) -> Bool
+    ) async throws -> JSON {
+        let deadline = ContinuousClock.now + .milliseconds(timeout.milliseconds)
+        var left: Duration { ContinuousClock.now.duration(to: deadline) }
+        var pause = Duration.milliseconds(50)
+        while let url = preferredURLs.first {
+            var status = ""
+            do {
+                let limit = min(.seconds(10), max(.seconds(1), left))
+                let response = try await ask(url, path, body, within: limit)
+                if isFinished(response) { return response }
+                status = "it is \(response["state"]?.text ?? "unfinished")"
+            } catch let error as ErrorResponse where !error.isTransient && !error.isNoSuchTimer {
+                // A timer that does not exist may still be in its outbox.
+                throw WorkerError(error.description)
+            } catch {
+                try Task.checkCancellation()
+                status = "\(url): \(error)"
+            }
+            guard left > .zero else {
+                throw WorkerError("\(subject) has no result after \(timeout); \(status)")
+            }
+            try await Task.sleep(for: min(pause, left))
+            pause = min(pause * 2, .seconds(1))
+        }
+        throw WorkerError("there is no node URL; set ROTA_URL")
+    }
+
+    /// Sends one request to the node at `url`, and remembers for the process whether it failed.
+    private func ask(
+        _ url: String,
+        _ path: String,
+        _ body: [String: JSON]?,
+        within timeout: Duration,
+        headers: [(name: String, value: String)] = []
+    ) async throws -> JSON {
+        do {
+            let response = try await post(body, to: url + path, within: timeout, headers: headers)
+            Self.failures.withLock { $0[url] = nil }
+            return response
+        } catch {
+            if !Task.isCancelled, (error as? ErrorResponse)?.isTransient != false {
+                Self.failures.withLock { $0[url] = .now }
+            }
+            throw error
+        }
+    }
+
     /// Sends one request; after a failure, the next opens a connection that may reach another node.
     func post(
-        _ body: [String: JSON],
+        _ body: [String: JSON]?,
         to url: String,
         within timeout: Duration,
         headers: [(name: String, value: String)] = []
@@ -99,11 +171,11 @@ public struct Connection: Sendable {
         // Nodes recognize a repeated request by its key and its exact bytes.
         encoder.outputFormatting = .sortedKeys
         let call = HTTPCall(
-            method: "POST",
+            method: body == nil ? "GET" : "POST",
             url: url,
             headers: [("Authorization", "Bearer " + token), ("Content-Type", "application/json")]
                 + headers,
-            body: Array(try encoder.encode(body)),
+            body: try body.map { Array(try encoder.encode($0)) } ?? [],
             timeout: timeout,
             connectTimeout: .seconds(2),
             maximumResponse: 128 << 20,

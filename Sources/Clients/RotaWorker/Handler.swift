@@ -165,6 +165,18 @@ public struct Skip: Error, Equatable {
     public init(_ reason: String = "") { self.reason = reason }
 }
 
+/// Thrown by a handler that wants to run again later; it is no failure, and uses no retry.
+public struct Later: Error, Equatable {
+    /// The time until the next attempt.
+    public let delay: Duration
+
+    /// Ends the run as `returned`; `delay` is limited to a week.
+    public init(_ delay: Duration) { self.delay = delay }
+}
+
+/// Thrown by ``Run/once(_:)`` to roll the transaction back; let it pass, and the run succeeds.
+public struct AlreadyDone: Error, Equatable {}
+
 /// Thrown by a handler to fail its run and control the retry; other errors also fail the run.
 public struct Failed: Error, Equatable {
     /// When to start the next attempt, if the job's `retries` allow another.

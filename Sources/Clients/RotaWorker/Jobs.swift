@@ -63,32 +63,11 @@ public struct StartedJob: Sendable {
     /// - Throws: ``WorkerError`` if the start was cancelled before it ran, or after `timeout`,
     ///   which does not stop the job.
     public func wait(timeout: Duration) async throws -> Outcome {
-        let deadline = ContinuousClock.now + .milliseconds(timeout.milliseconds)
-        var left: Duration { ContinuousClock.now.duration(to: deadline) }
-        var pause = Duration.milliseconds(50)
-        var node = 0
-        while true {
-            var status = ""
-            do {
-                let response = try await connection.post(
-                    ["job": .text(job), "instant": .text(instant)],
-                    to: connection.urls[node] + "/v1/work:result",
-                    within: min(.seconds(10), max(.seconds(1), left))
-                )
-                if response["finished"] == .bool(true) { return try response.decoded() }
-                status = "it is \(response["state"]?.text ?? "unfinished")"
-            } catch let error as Connection.ErrorResponse where !error.isTransient {
-                throw WorkerError(error.description)
-            } catch {
-                try Task.checkCancellation()
-                status = "\(connection.urls[node]): \(error)"
-                node = (node + 1) % connection.urls.count
-            }
-            guard left > .zero else {
-                throw WorkerError("\(job) at \(instant) has no result after \(timeout); \(status)")
-            }
-            try await Task.sleep(for: min(pause, left))
-            pause = min(pause * 2, .seconds(1))
-        }
+        try await connection.poll(
+            ["job": .text(job), "instant": .text(instant)],
+            at: "/v1/work:result",
+            for: "\(job) at \(instant)",
+            timeout: timeout
+        ) { $0["finished"] == .bool(true) }.decoded()
     }
 }

@@ -52,6 +52,8 @@ public final class Run: Sendable {
     public var payloadText: String? { offer.payloadText }
     /// The attempt number, starting at 1.
     public var attempt: Int { offer.attempt }
+    /// Whether no retry follows a failure; `false` from nodes before 0.5.0.
+    public var isLastAttempt: Bool { offer.retriesLeft == 0 }
     /// The run's shard index, starting at 1, and the total number of shards.
     public var shard: (index: Int, count: Int) {
         let numbers = offer.shard.split(separator: "/").compactMap { Int($0) }
@@ -73,6 +75,21 @@ public final class Run: Sendable {
     public var output: String { state.withLock { String(decoding: $0.pending, as: UTF8.self) } }
     /// The results recorded by ``set(_:_:)``.
     public var results: [String: String] { state.withLock { $0.results } }
+
+    /// Records this work in the table `rota_guard`; call it first in the transaction that does it.
+    ///
+    /// - Parameter insert: Inserts the values as `(job, instant, fence, run)` in that transaction,
+    ///   and returns `false` if a row with that primary key exists.
+    /// - Throws: ``AlreadyDone`` if an earlier attempt has committed, which makes the run succeed.
+    public nonisolated(nonsending) func once(
+        _ insert: (_ job: String, _ instant: String, _ fence: Int64, _ run: String) async throws ->
+            Bool
+    ) async throws {
+        guard let job = offer.guard?["job"], let instant = offer.guard?["instant"] else {
+            throw WorkerError("once needs nodes of 0.5.0 or later; update the node of this run")
+        }
+        guard try await insert(job, instant, fence, id) else { throw AlreadyDone() }
+    }
 
     /// Reports the run's progress as a percentage from 0 to 100.
     public func progress(_ percent: Int, _ text: String = "") {

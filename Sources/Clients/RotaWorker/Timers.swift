@@ -7,8 +7,8 @@ internal import Synchronization
 ///
 /// Each call tries the nodes in turn until one responds, and is safe to repeat.
 public struct Timers: Sendable {
-    /// Delays of at least this (31 years) are rejected as Unix timestamps passed by mistake.
-    private static let dateLikeDelay = Duration.seconds(1_000_000_000)
+    private static let batchLimit = 1_000
+    private static let batchBytes = 512 << 10
 
     private let job: String
     private let connection: Connection
@@ -57,10 +57,7 @@ public struct Timers: Sendable {
         payload: (any Encodable & Sendable)? = nil,
         replacing: Bool = false
     ) async throws -> Bool {
-        guard delay < Self.dateLikeDelay else {
-            throw WorkerError("a delay of \(delay) looks like a date; use set(_:at:)")
-        }
-        return try await set(key, ["in": JSON(delay)], payload, replacing: replacing)
+        try await add(NewTimer(payload, key: key, in: delay, replacing: replacing)).result == .set
     }
 
     /// Like the overload with a delay, but starts the job at `time`, or now if that has passed.
@@ -71,33 +68,89 @@ public struct Timers: Sendable {
         payload: (any Encodable & Sendable)? = nil,
         replacing: Bool = false
     ) async throws -> Bool {
-        let text = time.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
-        return try await set(key, ["at": .text(text)], payload, replacing: replacing)
+        try await add(NewTimer(payload, key: key, at: time, replacing: replacing)).result == .set
     }
 
-    /// Cancels a timer; returns `true` if it will never start, or `false` if it already has.
+    /// Cancels a timer; returns `false` if it has started, and `true` also if it is unknown.
     ///
     /// - Throws: ``WorkerError`` if the request is rejected, or if no node responds.
     public func cancel(_ key: String) async throws -> Bool {
-        try await send(["key": .text(key), "op": .text("cancel")]) == "cancelled"
+        try await tryCancel(key).result != .tooLate
     }
 
-    private func set(
-        _ key: String,
-        _ time: [String: JSON],
-        _ payload: (any Encodable & Sendable)?,
-        replacing: Bool
-    ) async throws -> Bool {
-        var item = time
-        item["key"] = .text(key)
-        item["payload"] = try payload.map { try JSON(encoding: $0) }
-        item["if_exists"] = .text(replacing ? "replace" : "keep")
-        return try await send(item) != "kept"
+    /// Sets a timer; the result is `set` or `existed`.
+    @discardableResult
+    public func add(_ timer: NewTimer) async throws -> TimerChange {
+        try Self.withinQuota(await add([timer])[0])
     }
 
-    /// Sends one timer operation, and returns the node's result, such as `kept` or `cancelled`.
-    private func send(_ item: [String: JSON]) async throws -> String {
-        let name = job.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+    /// Sets many timers. After an error some may be set, and the same list can be sent again.
+    @discardableResult
+    public func add(_ timers: [NewTimer]) async throws -> [TimerChange] {
+        if let fake = FakeCluster.current.get() { return timers.map { fake.set($0, of: job) } }
+        var changes: [TimerChange] = []
+        while changes.count < timers.count {
+            var bytes = 0
+            let batch = try timers[changes.count...].prefix(Self.batchLimit).prefix { timer in
+                let size = try timer.payload?.encodedText().utf8.count ?? 0
+                defer { bytes += size }
+                return bytes < Self.batchBytes
+            }
+            changes += try await send(batch.map { ($0.key, $0.item) })
+        }
+        return changes
+    }
+
+    /// Keeps a timer from starting, even one set later; the result is `inTime`, `tooLate` or
+    /// `unknown`.
+    public func tryCancel(_ key: String) async throws -> TimerChange {
+        if let fake = FakeCluster.current.get() { return fake.cancel(key, of: job) }
+        let item = JSON.object(["key": .text(key), "op": .text("cancel")])
+        return try Self.withinQuota(await send([(key, item)])[0])
+    }
+
+    /// Reads a timer with its progress and results; `nil` if Rota has none with this key.
+    public func get(_ key: String) async throws -> TimerStatus? {
+        if let fake = FakeCluster.current.get() {
+            return fake.timers(of: job).first { $0.key == key }
+        }
+        let view = try await connection.change(
+            nil,
+            at: "\(path)/\(Self.escaped(key))",
+            doubt: "the timer could not be read"
+        )
+        return view == .null ? nil : try TimerStatus(view)
+    }
+
+    /// Waits until the timer exists and is finished, and returns it even if it has failed.
+    ///
+    /// - Throws: ``WorkerError`` after `timeout`, which does not stop the timer.
+    public func wait(for key: String, timeout: Duration) async throws -> TimerStatus {
+        if let fake = FakeCluster.current.get() {
+            return try await fake.wait(for: key, of: job, timeout)
+        }
+        let view = try await connection.poll(
+            nil,
+            at: "\(path)/\(Self.escaped(key))",
+            for: "the timer \(key) of \(job)",
+            timeout: timeout
+        ) { !["waiting", "running"].contains($0["state"]?.text) }
+        return try TimerStatus(view)
+    }
+
+    private var path: String { "/v1/jobs/\(Self.escaped(job))/timers" }
+
+    private static func escaped(_ text: String) -> String {
+        text.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+    }
+
+    private static func withinQuota(_ change: TimerChange) throws -> TimerChange {
+        guard change.result == .overQuota else { return change }
+        throw WorkerError("the tenant has reached its quota of timers")
+    }
+
+    /// Sends one batch, and returns an answer for each of its items.
+    private func send(_ batch: [(key: String, item: JSON)]) async throws -> [TimerChange] {
         var headers: [(name: String, value: String)] = []
         if let link = traceparent ?? Run.current.get()?.traceparent {
             headers.append(("traceparent", link))
@@ -109,17 +162,12 @@ public struct Timers: Sendable {
             )
         }
         let response = try await connection.change(
-            ["items": .array([.object(item)])],
-            at: "/v1/jobs/\(name)/timers:batch",
+            ["items": .array(batch.map(\.item))],
+            at: path + ":batch",
             headers: headers,
             doubt: "the timer may or may not be changed; call again"
         )
-        guard let result = response["items"]?.items.first?["result"]?.text else {
-            throw WorkerError("the node's response has no result for the timer")
-        }
-        guard result != "over-quota" else {
-            throw WorkerError("the tenant has reached its quota of timers")
-        }
-        return result
+        var items = (response["items"]?.items ?? []).makeIterator()
+        return try batch.map { try TimerChange(items.next(), of: $0.key) }
     }
 }

@@ -3,15 +3,15 @@
 internal import Foundation
 
 /// A run that a node offers to this worker.
-struct Offer: Decodable {
+struct Offer: Decodable, Sendable {
     let run: String
     /// The fencing token, which increases with each attempt of the job.
-    let fence: Int64
+    var fence: Int64
     let job: String
     let handler: String
     /// The scheduled time, in RFC 3339.
     let instant: String
-    let attempt: Int
+    var attempt: Int
     /// Which of the job's parallel runs this is, as in `2/4`.
     let shard: String
     /// The idempotency key, shared by all attempts.
@@ -25,10 +25,14 @@ struct Offer: Decodable {
     var payloadText: String?
     var localTime: String?
     var timeZone: String?
+    var retriesLeft: Int?
+    /// The primary key of the work's row in `rota_guard`.
+    var `guard`: [String: String]?
 
     private enum CodingKeys: String, CodingKey {
         case run, fence, job, handler, instant, attempt, shard, key, payload, timer, deaf
-        case traceparent
+        case traceparent, `guard`
+        case retriesLeft = "retries_left"
         case payloadText = "payload_text"
         case localTime = "local_time"
         case timeZone = "time_zone"
@@ -43,8 +47,30 @@ struct Offer: Decodable {
     }
 }
 
+extension Offer {
+    /// The offer of a run that no node has made; attempts at the same work have the same `key`.
+    init(testing handler: String, of job: String, payload: JSON?, due: Date, key: String) throws {
+        let time = due.ISO8601Format()
+        self.init(
+            run: "test",
+            fence: 1,
+            job: job,
+            handler: handler,
+            instant: time,
+            attempt: 1,
+            shard: "1/1",
+            key: key,
+            payload: payload,
+            payloadText: try payload?.encodedText(),
+            localTime: "\(time.dropLast())+00:00",
+            timeZone: "UTC",
+            guard: ["job": key, "instant": time]
+        )
+    }
+}
+
 /// An arbitrary JSON value, which holds a payload until its handler's type is known.
-enum JSON: Codable, Equatable {
+enum JSON: Codable, Equatable, Sendable {
     case null
     case bool(Bool)
     case integer(Int)
@@ -108,6 +134,10 @@ enum JSON: Codable, Equatable {
         let encoder = JSONEncoder()
         encoder.dateEncodingStrategy = .iso8601
         self = try JSONDecoder().decode(Self.self, from: encoder.encode(value))
+    }
+
+    func encodedText() throws -> String {
+        String(decoding: try JSONEncoder().encode(self), as: UTF8.self)
     }
 
     func decoded<Wanted: Decodable>() throws -> Wanted {

@@ -370,6 +370,10 @@ actor WorkLoop {
             var fields = end("failed", failed.reason, retry: failed.retry)
             if failed.isPayloadUnreadable { fields["payload_unreadable"] = .bool(true) }
             return fields
+        } catch let later as Later {
+            // Nodes before 0.5.0 take this for a failure, and retry after the same delay.
+            let fields = end("failed", "it asked to run again later", retry: .after(later.delay))
+            return fields.merging(["postponed": .bool(true)]) { $1 }
         } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }
     }
 

@@ -80,25 +80,15 @@ public struct Worker: Sendable {
         _ payload: (any Encodable & Sendable)? = nil
     ) async throws -> Run {
         let payload = try payload.map { try JSON(encoding: $0) }
-        let now = Date().ISO8601Format()
-        let run = Run(
-            Offer(
-                run: "test",
-                fence: 1,
-                job: handler,
-                handler: handler,
-                instant: now,
-                attempt: 1,
-                shard: "1/1",
-                key: "test",
-                payload: payload,
-                payloadText: try payload.map {
-                    String(decoding: try JSONEncoder().encode($0), as: UTF8.self)
-                },
-                localTime: "\(now.dropLast())+00:00",
-                timeZone: "UTC"
-            )
+        var offer = try Offer(
+            testing: handler,
+            of: handler,
+            payload: payload,
+            due: Date(),
+            key: "test"
         )
+        offer.guard?["job"] = UUID().uuidString
+        let run = Run(offer)
         try await perform(run)
         return run
     }
@@ -111,7 +101,11 @@ public struct Worker: Sendable {
                 "there is no handler \(run.offer.handler); write one of \(handlers.keys.sorted())"
             )
         }
-        try await Run.current.withValue(run) { try await handler.body(run) }
+        do {
+            try await Run.current.withValue(run) { try await handler.body(run) }
+        } catch is AlreadyDone {
+            run.log("an earlier attempt has committed this work; nothing was done")
+        }
     }
 }
 

@@ -44,6 +44,7 @@ let worker = Worker("shop", build: build) {
         if how == "skip" { throw Skip("nothing to do") }
         if how == "fail" { throw Failed("busy", retry: .after(.milliseconds(1_500))) }
         if how == "never" { throw Failed("hopeless", retry: .never) }
+        if how == "later" { throw Later(.milliseconds(1_500)) }
         if how == "throw" { throw Broken() }
     }
     On("facts") { run in
@@ -62,6 +63,19 @@ let worker = Worker("shop", build: build) {
         let timers = Timers(of: "shop/later")
         run.set("set", try await timers.set(key, in: .seconds(90), payload: ["order": 7]))
         run.set("cancelled", try await timers.cancel(key))
+    }
+    On("answers") { (key: String, run) in
+        let timers = Timers(of: "shop/later")
+        var changes = try await timers.add([nil, "kept", "repeated"].map { try NewTimer(key: $0) })
+        for key in ["cancelled", "started", "unknown"] {
+            changes.append(try await timers.tryCancel(key))
+        }
+        run.set("results", changes.map { "\($0.result)" }.joined(separator: " "))
+        run.set(
+            "rows",
+            try await timers.wait(for: key, timeout: .seconds(60)).results["rows"] ?? ""
+        )
+        run.set("more", "\(try await timers.get("absent") == nil) \(run.isLastAttempt)")
     }
     On("echo") { run in
         run.log(run.payloadText ?? "")

@@ -11,14 +11,18 @@
 A handler may also be `async def`. docs/jobs/workers.md is the manual, and docs/reference/worker-protocol.md says what is spoken here.
 """
 
-from ._errors import Cancelled, Failed, Refused, Skip, UnreadablePayload
+from ._errors import AlreadyDone, Cancelled, Failed, Later, Refused, Skip, UnreadablePayload
+from ._fake_cluster import FakeCluster
 from ._jobs import Jobs, Outcome, StartedJob
 from ._logs import RunLogHandler
+from ._outbox import Outbox
 from ._run import BACKLOG_BYTES, Run
+from ._timer_values import NewTimer, Timer, TimerChange, TimerResult
 from ._timers import Timers
 from ._values import DATE_LIKE_SECONDS
 from ._work_loop import REPORT_BYTES, REPORT_SECONDS, STALL_SECONDS
 from ._worker import Worker
 
 __all__ = ["Cancelled", "Failed", "Jobs", "Outcome", "Refused", "Run", "RunLogHandler", "Skip", "StartedJob", "Timers", "Worker"]
+__all__ += ["AlreadyDone", "FakeCluster", "Later", "NewTimer", "Outbox", "Timer", "TimerChange", "TimerResult"]
 __all__ += ["UnreadablePayload", "BACKLOG_BYTES", "DATE_LIKE_SECONDS", "REPORT_BYTES", "REPORT_SECONDS", "STALL_SECONDS"]

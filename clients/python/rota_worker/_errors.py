@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime
 from typing import Literal
 
 from ._values import milliseconds
@@ -24,6 +25,18 @@ class UnreadablePayload(Failed):
 
     def __init__(self, reason: object) -> None:
         super().__init__(reason, retry=False)
+
+
+class Later(Exception):
+    """Raised by a handler that wants to run again after `delay`, of at most a week. It is no failure, and uses no retry."""
+
+    def __init__(self, delay: float | datetime.timedelta) -> None:
+        self.retry_ms = max(0, milliseconds(delay))
+        super().__init__(f"the handler asked to run again after {self.retry_ms / 1000:g} s")
+
+
+class AlreadyDone(BaseException):
+    """Raised by `Run.once` to roll the transaction back; the run succeeds. `except Exception` lets it pass."""
 
 
 class Cancelled(BaseException):

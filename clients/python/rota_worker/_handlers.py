@@ -13,7 +13,7 @@ import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from typing import NoReturn
 
-from ._errors import Cancelled
+from ._errors import AlreadyDone, Cancelled
 from ._run import Run, current_run
 from ._subtasks import track_subtasks, wait_for_cleanup
 from ._threads import IMPLICIT_DAEMON
@@ -75,7 +75,7 @@ class Handlers:
 
     def call(self, name: str, run: Run, loop: asyncio.AbstractEventLoop | None = None) -> None:
         """Returns only when the handler's work is done. An awaitable runs on `loop`, or else on the library's own."""
-        with contextlib.ExitStack() as stack:
+        with contextlib.suppress(AlreadyDone), contextlib.ExitStack() as stack:
             stack.callback(current_run.reset, current_run.set(run))
             for hook in self.hooks:
                 stack.enter_context(hook(run))

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import datetime
-import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ._nodes import REQUEST_ERRORS, Nodes, is_final
-from ._run import active_run, running_loop
-from ._values import clock, json_text
+from ._fake_cluster import FakeCluster
+from ._nodes import Nodes
+from ._values import json_text
+from ._waiting import seconds_of, wait, wait_async
 
 
 @dataclass(frozen=True)
@@ -39,47 +39,21 @@ class StartedJob:
         Raises TimeoutError after `timeout` seconds, which does not stop the job, and Refused if the start was cancelled before it ran.
         In a handler, it raises Cancelled when that handler's run is to stop.
         """
-        run = active_run()
-        if run and run._loop and run._loop is running_loop():
-            raise RuntimeError("wait would hold up every async handler; write: await started.wait_async(timeout)")
-        steps = self._steps(timeout)
-        while not isinstance(step := next(steps), Outcome):
-            if run:
-                run.sleep(step)
-            else:
-                time.sleep(step)
-        return step
+        return wait(self._steps(timeout))
 
     async def wait_async(self, timeout: float | datetime.timedelta) -> Outcome:
         """Like `wait`, without blocking the event loop."""
-        steps = self._steps(timeout)
-        while not isinstance(step := await asyncio.to_thread(steps.__next__), Outcome):
-            await asyncio.sleep(step)
-        return step
+        return await wait_async(self._steps(timeout))
 
     def _steps(self, timeout: float | datetime.timedelta) -> Iterator[Outcome | float]:
-        """Asks a node at each step, and yields the outcome or the seconds until the next step."""
-        seconds = timeout.total_seconds() if isinstance(timeout, datetime.timedelta) else timeout
-        deadline = clock() + seconds
-        body = json_text({"job": self.job, "instant": self.instant})
-        pause = 0.05
-        while True:
-            node = self._nodes.preferred
-            try:
-                answer = self._nodes.ask(node, "work:result", body, {}, timeout=min(10, max(1, deadline - clock())))
-                if answer.get("finished"):
-                    break
-                status = f"it is {answer.get('state')}"
-            except REQUEST_ERRORS as error:
-                if is_final(error):
-                    raise
-                status = f"{self._nodes.urls[node].netloc}: {error}"
-            if (left := deadline - clock()) <= 0:
-                raise TimeoutError(f"{self.job} at {self.instant} has no result after {seconds:g} s; {status}")
-            yield min(pause, left)
-            pause = min(pause * 2, 1)
+        return self._nodes.poll(self._look, seconds_of(timeout), f"{self.job} at {self.instant}")
+
+    def _look(self, node: int, timeout: float) -> Outcome | str:
+        answer = self._nodes.ask(node, "work:result", json_text({"job": self.job, "instant": self.instant}), {}, timeout)
+        if not answer.get("finished"):
+            return f"it is {answer.get('state')}"
         is_incomplete = answer.get("results_incomplete", False)
-        yield Outcome(answer["state"], answer.get("results", {}), answer.get("run"), answer.get("reason"), is_incomplete)
+        return Outcome(answer["state"], answer.get("results", {}), answer.get("run"), answer.get("reason"), is_incomplete)
 
 
 class Jobs:
@@ -90,6 +64,8 @@ class Jobs:
 
     def start(self, job: str, parameters: Mapping[str, str] | None = None) -> StartedJob:
         """Starts `job` now, without waiting for it. Raises Refused, as in a pause, or ConnectionError if no node answers."""
+        if FakeCluster.active:
+            raise RuntimeError(f"a FakeCluster runs only timers; call the handler of {job} with worker.test")
         body = json_text({"job": job, "parameters": dict(parameters or {})})
         answer = self._nodes.change("work:start", body, {}, f"{job} may or may not have been started")
         return StartedJob(answer["job"], answer["instant"], self._nodes)

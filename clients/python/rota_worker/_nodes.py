@@ -13,7 +13,9 @@ import ssl
 import time
 import urllib.parse
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from functools import cached_property
+from typing import TypeVar
 
 from ._errors import Refused
 from ._values import Object, clock
@@ -21,6 +23,11 @@ from ._values import Object, clock
 REQUEST_ERRORS = (OSError, ValueError, http.client.HTTPException, Refused)
 # One address may lead to several nodes, so a change gets this many more attempts than there are addresses.
 EXTRA_ATTEMPTS = 4
+# For so long, every client of this process tries a node that has failed only after the others.
+AVOID_SECONDS = 300
+
+_Answer = TypeVar("_Answer")
+_failed_at: dict[urllib.parse.SplitResult, float] = {}
 
 
 def is_final(error: Exception) -> bool:
@@ -50,38 +57,90 @@ class Token:
 
 
 class Nodes:
-    """The nodes' addresses and the token, from the environment where they are not given."""
+    """The nodes' addresses and the token, from the environment where they are not given. Nothing is read or checked before `check`."""
 
     def __init__(self, url: str | None, token: str | None, app: str = "APP") -> None:
-        listed = url if url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")
-        self.urls = [urllib.parse.urlsplit(address.strip()) for address in listed.split(",")]
-        self.token = Token(token)
-        if not self.token.current() or not all(u.scheme in ("http", "https") and u.hostname for u in self.urls):
-            raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {app}")
+        self._url = url
+        self._token = token
+        self._app = app
         # Not from `random`, which an application may have seeded.
-        self.preferred = secrets.randbelow(len(self.urls))
+        self._offset = secrets.randbits(16)
 
-    def ask(self, node: int, path: str, body: str, headers: dict[str, str], timeout: float = 10) -> Object:
-        """Sends one request on a new connection. If the node is unavailable, later calls prefer the next."""
+    @cached_property
+    def urls(self) -> list[urllib.parse.SplitResult]:
+        listed = self._url if self._url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")
+        return [urllib.parse.urlsplit(address.strip()) for address in listed.split(",")]
+
+    @cached_property
+    def token(self) -> Token:
+        return Token(self._token)
+
+    def check(self) -> None:
+        """Raises Refused if the token is missing or an address is wrong."""
+        if not self.token.current() or not all(u.scheme in ("http", "https") and u.hostname for u in self.urls):
+            raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {self._app}")
+
+    @property
+    def preferred(self) -> int:
+        """The node to try first."""
+        return self._order()[0]
+
+    def _order(self) -> list[int]:
+        """The nodes that have not failed lately, and then the others, beginning with the oldest failure."""
+        nodes = [(self._offset + step) % len(self.urls) for step in range(len(self.urls))]
+        forgotten = clock() - AVOID_SECONDS
+        return sorted(nodes, key=lambda node: max(_failed_at.get(self.urls[node], forgotten), forgotten))
+
+    def record_failure(self, node: int) -> None:
+        _failed_at[self.urls[node]] = clock()
+
+    def ask(self, node: int, path: str, body: str | None, headers: dict[str, str], timeout: float = 10) -> Object:
+        """Sends one request on a new connection; without a body it is a GET."""
         try:
             with contextlib.closing(Channel(self, timeout)) as channel:
-                return channel.post(node, path, body, headers)
+                answer = channel.post(node, path, body, headers)
         except REQUEST_ERRORS as error:
             if not is_final(error):
-                self.preferred = (node + 1) % len(self.urls)
+                self.record_failure(node)
             raise
+        _failed_at.pop(self.urls[node], None)
+        return answer
 
-    def change(self, path: str, body: str, headers: dict[str, str], doubt: str) -> Object:
+    def poll(self, look: Callable[[int, float], _Answer | str], seconds: float, subject: str) -> Iterator[_Answer | float]:
+        """Calls `look(node, timeout)` at each step, and yields its answer or the seconds until the next step.
+
+        `look` returns a text to say that there is no answer yet. Raises TimeoutError after `seconds`.
+        """
+        deadline = clock() + seconds
+        pause = 0.05
+        while True:
+            node = self.preferred
+            try:
+                if not isinstance(status := look(node, min(10, max(1, deadline - clock()))), str):
+                    yield status
+                    return
+            except REQUEST_ERRORS as error:
+                if is_final(error):
+                    raise
+                status = f"{self.urls[node].netloc}: {error}"
+            if (left := deadline - clock()) <= 0:
+                raise TimeoutError(f"{subject} has no result after {seconds:g} s; {status}")
+            yield min(pause, left)
+            pause = min(pause * 2, 1)
+
+    def change(self, path: str, body: str | None, headers: dict[str, str], doubt: str) -> Object:
         """Sends the same bytes under one idempotency key until a node decides. `doubt` says what is unknown if none does."""
-        headers = headers | {"Idempotency-Key": uuid.uuid4().hex}
-        first = self.preferred
+        self.check()
+        if body is not None:
+            headers = headers | {"Idempotency-Key": uuid.uuid4().hex}
+        order = self._order()
         refusal: Refused | None = None
         complaint = ""
         may_have_arrived = False
         for attempt in range(len(self.urls) + EXTRA_ATTEMPTS):
             if attempt >= len(self.urls):
                 time.sleep(0.1)
-            node = (first + attempt) % len(self.urls)
+            node = order[attempt % len(order)]
             try:
                 return self.ask(node, path, body, headers)
             except REQUEST_ERRORS as error:
@@ -94,7 +153,7 @@ class Nodes:
                     may_have_arrived |= not isinstance(error, ConnectionRefusedError)
         if refusal is None or (complaint and not is_final(refusal)):
             raise ConnectionError(f"{doubt}. {complaint}")
-        if may_have_arrived:
+        if may_have_arrived and body is not None:
             raise Refused(f"{refusal} (an earlier attempt may have taken effect: {complaint})", refusal.status, refusal.code)
         raise refusal
 
@@ -112,7 +171,7 @@ class Channel:
         self._node = 0
         self._used_at = -math.inf
 
-    def post(self, node: int, path: str, body: str, headers: dict[str, str]) -> Object:
+    def post(self, node: int, path: str, body: str | None, headers: dict[str, str]) -> Object:
         """Returns the node's answer, or raises one of REQUEST_ERRORS. Calls `on_accepted` at the headers of a 200."""
         url = self._nodes.urls[node]
         if not self._connection or self._node != node or self._used_at + 10 < clock():
@@ -120,7 +179,8 @@ class Channel:
             self._connection, self._node = _connect(url, self._timeout), node
         headers = headers | {"Authorization": f"Bearer {self._nodes.token.current()}", "Content-Type": "application/json"}
         try:
-            self._connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", body.encode(), headers)
+            target = f"{url.path.rstrip('/')}/v1/{path}"
+            self._connection.request("GET" if body is None else "POST", target, None if body is None else body.encode(), headers)
             self._socket = self._connection.sock
             with self._connection.getresponse() as response:
                 if response.status == 200:

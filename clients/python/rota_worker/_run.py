@@ -15,7 +15,8 @@ from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any, TypeVar
 
-from ._errors import Cancelled
+from ._database import Database, is_duplicate
+from ._errors import AlreadyDone, Cancelled
 from ._values import Object, clock, one_line, payload_of
 
 BACKLOG_BYTES = 4 << 20
@@ -38,6 +39,14 @@ def running_loop() -> asyncio.AbstractEventLoop | None:
         return None
 
 
+def local_offer(job: str, payload_text: str | None, due: datetime.datetime, identity: str) -> Object:
+    """The offer of a run that no node has made, for tests. Attempts at the same work have the same `identity`."""
+    instant = due.isoformat().replace("+00:00", "Z")
+    offer: Object = {"run": "test", "job": job, "instant": instant, "attempt": 1, "fence": 1, "key": identity, "shard": "1/1"}
+    offer |= {"local_time": due.isoformat(), "time_zone": "UTC", "retries_left": 0, "guard": {"job": identity, "instant": instant}}
+    return offer if payload_text is None else offer | {"payload_text": payload_text}
+
+
 class RunExecutor(Executor):
     """Notes the calls of another executor for a run, since cancelling an await does not stop them."""
 
@@ -58,6 +67,7 @@ class Run:
     `timer` is the key of its timer, if it has one. `traceparent` is its W3C trace context.
     `local_time` is when it was due in the job's `time_zone`, without jitter. `payload_text` is the payload before it was parsed.
     Nodes before 0.4.0 send none of these three.
+    `is_last_attempt` says that no retry follows a failure; it is False from nodes before 0.5.0.
     `shard` is (index from 1, count). `cancelled` is an Event that a kill, a timeout or a lost lease sets.
     In a forked child it is only a copy: it hears of no cancellation, and what it is told goes to stderr.
     """
@@ -67,6 +77,7 @@ class Run:
         self.job: str = offer["job"]
         self.instant: str = offer["instant"]
         self.attempt: int = offer["attempt"]
+        self.is_last_attempt: bool = offer.get("retries_left") == 0
         self.fence: int = offer["fence"]
         self.key: str = offer["key"]
         self.payload: Any = payload_of(offer)
@@ -85,6 +96,7 @@ class Run:
         self._offset = 0
         self._is_dropping = False
         self._has_begun = False
+        self._has_recorded = False
         self._is_disowned = False
         # Whether the worker's stop has cancelled the handler, rather than a node or the end of the lease.
         self._is_stopped = False
@@ -135,6 +147,29 @@ class Run:
         with self._lock:
             self.results[name] = one_line(value)
             self._append(f"::set {one_line(name)}={one_line(value)}\n".encode(errors="replace"))
+
+    def once(self, connection: object) -> None:
+        """Records this work in the table rota_guard, as the first statement of the transaction that does it.
+
+        If an earlier attempt has committed, this raises AlreadyDone, which rolls the transaction back and makes the run succeed.
+        `connection` is as for `Timers.within`. Raises RuntimeError outside a transaction, where the record would be committed alone.
+        """
+        if "guard" not in self._offer:
+            raise RuntimeError("run.once needs nodes of 0.5.0 or later; update the node that has started this run")
+        database = Database(connection)
+        if database.commits_each_statement:
+            raise RuntimeError("run.once needs a transaction; call it inside transaction.atomic(), or turn autocommit off")
+        key = self._offer["guard"]
+        try:
+            database.insert("rota_guard", {"job": key["job"], "instant": key["instant"], "fence": self.fence, "run": self.id})
+        except Exception as error:
+            if not is_duplicate(error):
+                raise
+            if self._has_recorded:
+                raise RuntimeError("run.once was called twice in one attempt; do all of the work in one transaction") from None
+            self.log("an earlier attempt has committed this work; nothing was done")
+            raise AlreadyDone from None
+        self._has_recorded = True
 
     def check(self) -> None:
         """Raises Cancelled if the run is to stop. A thread cannot be killed, so call this now and then.

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 import decimal
+import enum
 import json
 import time
-from typing import Any
+import uuid
+from typing import Any, cast
 
 # Over 31 years, and less than every Unix time since 2001.
 DATE_LIKE_SECONDS = 1_000_000_000
@@ -55,16 +58,31 @@ def time_text(value: object) -> str:
 
 
 def json_text(value: object) -> str:
-    """Compact JSON in which a Decimal keeps its digits."""
+    """Compact JSON in which a Decimal keeps its digits. Dates, times and UUIDs are strings, and dataclasses and pydantic models objects."""
+    if isinstance(value, (datetime.date, datetime.time)):
+        value = value.isoformat()
+    elif isinstance(value, uuid.UUID):
+        value = str(value)
+    elif isinstance(value, enum.Enum):
+        return json_text(value.value)
+    elif hasattr(type(value), "model_dump"):
+        value = cast(Any, value).model_dump(mode="json", by_alias=True)
+    elif dataclasses.is_dataclass(value) and not isinstance(value, type):
+        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, decimal.Decimal) and value.is_finite():
         return str(value)
     if isinstance(value, dict):
-        members = (f"{json_text(name if isinstance(name, str) else json.dumps(name))}:{json_text(item)}" for name, item in value.items())
+        members = (f"{_name_text(name)}:{json_text(item)}" for name, item in value.items())
         return "{" + ",".join(members) + "}"
     if isinstance(value, (list, tuple)):
         return "[" + ",".join(map(json_text, value)) + "]"
     # Escapes would count against a payload's size, so only half a character gets one.
     return json.dumps(value, allow_nan=False, ensure_ascii=False).encode(errors="backslashreplace").decode()
+
+
+def _name_text(name: object) -> str:
+    text = json_text(name)
+    return text if text.startswith('"') else json_text(json.dumps(name))
 
 
 def payload_of(offer: Object) -> Any:

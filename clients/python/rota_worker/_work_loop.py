@@ -15,7 +15,7 @@ import traceback
 import uuid
 from collections.abc import Callable
 
-from ._errors import Cancelled, Failed, Refused, Skip, UnreadablePayload
+from ._errors import Cancelled, Failed, Later, Refused, Skip, UnreadablePayload
 from ._handlers import Handlers
 from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
@@ -54,6 +54,9 @@ def end_after(error: BaseException | None, is_stopped: bool) -> Object:
         return end("skipped", str(error))
     if isinstance(error, Cancelled):
         return end("cancelled")
+    if isinstance(error, Later):
+        # Nodes before 0.5.0 take this for a failure, and retry after the same delay.
+        return end("failed", str(error)) | {"retry_ms": error.retry_ms, "postponed": True}
     if isinstance(error, Failed):
         return end("failed", str(error)) | {"retry_ms": error.retry_ms, "payload_unreadable": isinstance(error, UnreadablePayload)}
     return end("failed", f"{type(error).__name__}: {error}")
@@ -228,6 +231,8 @@ class WorkLoop:
         if channel is self._declarations:
             self.over.wait(5)
             return
+        if not isinstance(error, Refused):
+            self._nodes.record_failure(node)
         following = (node + 1) % len(self._nodes.urls)
         if channel is self._polls:
             self._refused_polls = self._refused_polls + 1 if status == 503 else 0
@@ -359,11 +364,12 @@ class WorkLoop:
             end = end_after(None, run._is_stopped)
         except BaseException as error:
             is_before_cancel = not run.cancelled.is_set()
-            if not isinstance(error, (Cancelled, Skip, Failed)):
+            if not isinstance(error, (Cancelled, Skip, Failed, Later)):
                 run.log(traceback.format_exc().rstrip())
             end = end_after(error, run._is_stopped)
             if end["state"] == "failed":
                 end["before_cancel"] = is_before_cancel
+            if end["state"] == "failed" and not isinstance(error, Later):
                 log(logging.ERROR, f"run {run.id} of job {run.job} has failed", error)
         if end["state"] in ("failed", "cancelled"):
             if not self._wait_for_remaining_work(run, end):

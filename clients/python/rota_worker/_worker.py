@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import atexit
 import contextlib
+import datetime
 import importlib
 import inspect
 import multiprocessing
@@ -12,14 +13,16 @@ import os
 import signal
 import threading
 import traceback
+import uuid
 import warnings
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
 from typing import Any, TypeVar, Union
 
+from ._fake_cluster import FakeCluster
 from ._handlers import Handlers
 from ._nodes import Nodes
-from ._run import Run, active_run, running_loop
-from ._timers import worker_builds
+from ._run import Run, active_run, local_offer, running_loop
+from ._timer_values import worker_builds
 from ._values import Object, job_spec, json_text
 from ._work_loop import WorkLoop
 
@@ -131,11 +134,12 @@ class Worker:
         self._handlers.async_hooks.append(contextlib.asynccontextmanager(function) if inspect.isasyncgenfunction(hook) else function)
         return hook
 
-    def test(self, name: str, payload: object = None) -> Run:
+    def test(self, name: str, payload: object = None, *, timer: object = None, attempt: int = 1, is_last_attempt: bool = False) -> Run:
         """Calls one handler and the hooks now, without a node, and returns its Run when it has ended. Raises what the handler raises."""
-        offer: Object = {"run": "test", "job": name, "instant": "1970-01-01T00:00:00Z", "attempt": 1, "fence": 1, "key": "test"}
-        offer |= {"shard": "1/1", "local_time": "1970-01-01T00:00:00+00:00", "time_zone": "UTC"}
-        run = Run(offer if payload is None else offer | {"payload_text": json_text(payload)})
+        epoch = datetime.datetime.fromtimestamp(0, datetime.timezone.utc)
+        offer = local_offer(name, None if payload is None else json_text(payload), epoch, uuid.uuid4().hex)
+        offer |= {"key": "test", "timer": None if timer is None else str(timer), "attempt": attempt}
+        run = Run(offer | {"retries_left": 0 if is_last_attempt else 1})
         self._handlers.call(name, run)
         return run
 
@@ -230,7 +234,11 @@ class Worker:
             return None
         if self.is_running:
             raise RuntimeError(f"the worker of {self._app} is running already; start it once in each process")
+        if FakeCluster.active:
+            FakeCluster.active._loops[self] = loop
+            return None
         nodes = Nodes(url or self._url, token or self._token, self._app)
+        nodes.check()
         if not self._is_fork_prepared:
             self._is_fork_prepared = True
             self._prepare_forks()

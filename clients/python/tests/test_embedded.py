@@ -428,7 +428,7 @@ class Calls(EmbeddedCase):
         self.assertRaisesRegex(Refused, "paused$", jobs.start, "load")
 
     def test_a_timer_has_the_builds_of_all_workers_and_its_own(self) -> None:
-        with mock.patch.dict("rota_worker._timers.worker_builds", clear=True):
+        with mock.patch.dict("rota_worker._timer_values.worker_builds", clear=True):
             timers = Timers("later", self.node.url, "right", app="shop", build=7)
             Worker("billing", build=417)
             timers.set(1, 5)

@@ -1,6 +1,7 @@
 /** Runs an application's methods as jobs of Rota; all modules but the JDK's are optional. */
 open module rota {
     requires java.net.http;
+    requires static transitive java.sql;
     requires static com.fasterxml.jackson.core;
     requires static com.fasterxml.jackson.databind;
     requires static spring.aop;

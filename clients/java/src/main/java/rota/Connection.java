@@ -18,11 +18,13 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -30,7 +32,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
@@ -39,14 +42,18 @@ import javax.net.ssl.TrustManagerFactory;
 public final class Connection {
     private static final Executor SENDERS =
             Executors.newCachedThreadPool(work -> WorkLoop.daemon("http", work));
+    /** For so long, every connection of this process tries a node that has failed only last. */
+    private static final long AVOID_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** By address, the {@code System.nanoTime} of its last failure. */
+    private static final Map<String, Long> FAILED_AT = new ConcurrentHashMap<>();
     private static Connection ofEnvironment;
 
     private final List<String> urls;
     private final Path tokenFile;
     private volatile String token;
     private final HttpClient client;
-    /** Where the next {@link #change} or {@link #ask} goes first. */
-    private final AtomicInteger preferred = new AtomicInteger();
+    /** Where this connection begins in the list, so that applications spread over the nodes. */
+    private final int offset = ThreadLocalRandom.current().nextInt(1 << 16);
 
     /**
      * Connects only when it is used.
@@ -63,7 +70,6 @@ public final class Connection {
     private Connection(String urls, String token, Path tokenFile, Path authorityFile) {
         this.tokenFile = tokenFile;
         this.urls = Arrays.stream(urls.split(",", -1)).map(Connection::checked).toList();
-        preferred.set(randomNode());
         if (!adopt(Objects.toString(token, ""))) {
             throw new IllegalArgumentException(
                     "set ROTA_TOKEN to a token: rota token create --role worker --app APP");
@@ -152,17 +158,29 @@ public final class Connection {
         return urls.size();
     }
 
-    int randomNode() {
-        return ThreadLocalRandom.current().nextInt(urls.size());
+    /** The nodes that have not failed lately, and then the others, the oldest failure first. */
+    List<Integer> order() {
+        long now = System.nanoTime();
+        Map<String, Long> failures = Map.copyOf(FAILED_AT);
+        return IntStream.range(0, urls.size())
+                .mapToObj(step -> (offset + step) % urls.size())
+                .sorted(Comparator.comparingLong(node -> Math.max(-AVOID_NANOS,
+                        failures.getOrDefault(urls.get(node), now - AVOID_NANOS) - now)))
+                .toList();
+    }
+
+    void recordFailure(int node) {
+        FAILED_AT.put(urls.get(node), System.nanoTime());
     }
 
     /**
      * Repeats a request with the same key and bytes until a node decides on it. One address may be
-     * a balancer, so there are more attempts than addresses. An interrupt stays set.
+     * a balancer, so there are more attempts than addresses. An interrupt stays set. Without a body
+     * it is a GET.
      */
     <T> T change(String path, Object body, Map<String, String> headers, Class<T> type, String doubt,
             boolean isInterruptible) {
-        Verbatim json = new Verbatim(JsonWriter.write(body));
+        Verbatim json = body == null ? null : new Verbatim(JsonWriter.write(body));
         Map<String, String> keyed = new HashMap<>(headers);
         keyed.put("Idempotency-Key", UUID.randomUUID().toString());
         Deadline patience = Deadline.in(20_000);
@@ -170,16 +188,18 @@ public final class Connection {
         Refused refusal = null;
         IOException unanswered = null;
         boolean isInterrupted = false;
-        int first = preferred.get();
+        List<Integer> order = order();
         try {
             for (int attempt = 0; attempt < urls.size()
                     || attempt < urls.size() + 5 && !patience.hasPassed(); attempt++) {
                 try {
                     Thread.sleep(attempt < urls.size() ? 0 : 100);
-                    return ask((first + attempt) % urls.size(), path, json, keyed, 10_000, type);
+                    return ask(order.get(attempt % urls.size()), path, json, keyed, 10_000, type);
                 } catch (Refused refused) {
                     if (!refused.isAboutNode()) {
-                        throw unanswered == null ? refused : refused.after(unanswered);
+                        throw unanswered == null || body == null
+                                ? refused
+                                : refused.after(unanswered);
                     } else if (refused.status() >= 500) {
                         unanswered = trouble = new IOException(refused.getMessage(), refused);
                     }
@@ -205,10 +225,39 @@ public final class Connection {
                 : new UncheckedIOException(doubt + " " + trouble.getMessage(), trouble);
     }
 
-    /** Makes one attempt; after a failure, the next call goes to the next address. */
-    <T> T ask(String path, Object body, long timeoutMillis, Class<T> type)
-            throws IOException, InterruptedException {
-        return ask(preferred.get(), path, body, Map.of(), timeoutMillis, type);
+    /**
+     * Repeats a request, with growing pauses, until {@code pending} has nothing to say of the answer
+     * and returns null. A timer that does not exist may still be in its outbox.
+     */
+    <T> T poll(String path, Object body, Class<T> type, Duration timeout,
+            Function<T, String> pending, String subject, String command)
+            throws InterruptedException, TimeoutException {
+        long began = System.nanoTime();
+        long limit = Math.max(0, TimeUnit.MILLISECONDS.convert(timeout));
+        long left = limit;
+        for (long pause = 50; ; pause = Math.min(2 * pause, 1_000)) {
+            String last;
+            try {
+                T answer = ask(order().get(0), path, body, Map.of(),
+                        Math.max(1_000, Math.min(left, 5_000)), type);
+                last = pending.apply(answer);
+                if (last == null) {
+                    return answer;
+                }
+            } catch (IOException | Refused error) {
+                if (error instanceof Refused refused && !refused.isAboutNode()
+                        && !refused.isNoSuchTimer()) {
+                    throw refused;
+                }
+                last = error.getMessage();
+            }
+            left = limit - (System.nanoTime() - began) / 1_000_000;
+            if (left <= 0) {
+                throw new TimeoutException(subject + " has no result after " + limit + " ms ("
+                        + last + "); see: " + command);
+            }
+            Thread.sleep(Math.min(pause, left));
+        }
     }
 
     private <T> T ask(int node, String path, Object body, Map<String, String> headers,
@@ -216,9 +265,13 @@ public final class Connection {
         HttpRequest.Builder request = post(node, path, body);
         headers.forEach(request::header);
         try {
-            return send(request, timeoutMillis, type, () -> {});
+            T answer = send(request, timeoutMillis, type, () -> {});
+            FAILED_AT.remove(urls.get(node));
+            return answer;
         } catch (IOException | Refused error) {
-            preferred.compareAndSet(node, (node + 1) % urls.size());
+            if (!(error instanceof Refused refused) || refused.isAboutNode()) {
+                recordFailure(node);
+            }
             throw error;
         }
     }
@@ -227,7 +280,9 @@ public final class Connection {
         return HttpRequest.newBuilder(URI.create(urls.get(node) + "/v1/" + path))
                 .header("Authorization", "Bearer " + currentToken())
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(JsonWriter.write(body)));
+                .method(body == null ? "GET" : "POST", body == null
+                        ? HttpRequest.BodyPublishers.noBody()
+                        : HttpRequest.BodyPublishers.ofString(JsonWriter.write(body)));
     }
 
     /** Throws {@link Refused} only for a node's own answer, and not for a proxy's. */

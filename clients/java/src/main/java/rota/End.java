@@ -31,7 +31,7 @@ record End(Wire.State state, String why, Throwable error) {
             return new End(Wire.State.succeeded, "", null);
         } catch (Throwable error) {
             End end = by(unwrapped(error), run);
-            if (end.state == Wire.State.failed) {
+            if (end.state == Wire.State.failed && !end.isPostponed()) {
                 WorkLoop.LOG.log(System.Logger.Level.ERROR,
                         "run " + run.id() + " of job " + run.job() + " has failed", end.error);
             }
@@ -49,9 +49,16 @@ record End(Wire.State state, String why, Throwable error) {
     }
 
     Long retryMillis() {
+        if (isPostponed()) {
+            return ((Later) error).delayMillis;
+        }
         return state == Wire.State.failed && error instanceof Failed failed
                 ? failed.retryMillis()
                 : null;
+    }
+
+    boolean isPostponed() {
+        return state == Wire.State.failed && error instanceof Later;
     }
 
     boolean isPayloadUnreadable() {
@@ -63,7 +70,7 @@ record End(Wire.State state, String why, Throwable error) {
             try {
                 if (error == null) {
                     listener.succeeded(run);
-                } else if (state == Wire.State.skipped) {
+                } else if (state == Wire.State.skipped || isPostponed()) {
                     listener.skipped(run, why);
                 } else {
                     listener.failed(run, error);
@@ -84,7 +91,12 @@ record End(Wire.State state, String why, Throwable error) {
 
     private static End by(Throwable error, Run run) {
         boolean isByStop = run.cancellation.isByStop();
-        if (error instanceof Skip && !isByStop) {
+        if (error instanceof AlreadyDone) {
+            run.log(error.getMessage());
+            return new End(Wire.State.succeeded, "", null);
+        } else if (error instanceof Later && !isByStop) {
+            return new End(Wire.State.failed, error.getMessage(), error);
+        } else if (error instanceof Skip && !isByStop) {
             return new End(Wire.State.skipped, error.getMessage(), error);
         } else if (error instanceof Failed && !isByStop) {
             if (error.getCause() != null) {

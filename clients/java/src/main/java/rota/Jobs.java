@@ -1,11 +1,9 @@
 package rota;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -52,33 +50,11 @@ public final class Jobs {
          * @throws Refused if the start was cancelled, or the token is refused
          */
         public Result await(Duration timeout) throws InterruptedException, TimeoutException {
-            long began = System.nanoTime();
-            long limit = Math.max(0, TimeUnit.MILLISECONDS.convert(timeout));
-            long left = limit;
-            for (long pause = 50; ; pause = Math.min(2 * pause, 1_000)) {
-                String last;
-                try {
-                    Wire.Result found = connection.get().ask("work:result", start,
-                            Math.max(1_000, Math.min(left, 5_000)), Wire.Result.class);
-                    if (found.finished()) {
-                        return new Result(found.state(), found.run(), found.reason(),
-                                found.results().orElse(Map.of()),
-                                found.results_incomplete().orElse(false));
-                    }
-                    last = "it is " + found.state();
-                } catch (IOException | Refused error) {
-                    if (error instanceof Refused refused && !refused.isAboutNode()) {
-                        throw refused;
-                    }
-                    last = error.getMessage();
-                }
-                left = limit - (System.nanoTime() - began) / 1_000_000;
-                if (left <= 0) {
-                    throw new TimeoutException("job " + start.job() + " has no result after "
-                            + limit + " ms (" + last + "); see: rota why " + start.job());
-                }
-                Thread.sleep(Math.min(pause, left));
-            }
+            Wire.Result found = connection.get().poll("work:result", start, Wire.Result.class,
+                    timeout, result -> result.finished() ? null : "it is " + result.state(),
+                    "job " + start.job(), "rota why " + start.job());
+            return new Result(found.state(), found.run(), found.reason(),
+                    found.results().orElse(Map.of()), found.results_incomplete().orElse(false));
         }
     }
 
@@ -108,6 +84,10 @@ public final class Jobs {
      * @throws java.io.UncheckedIOException if no node answers; the job may have started
      */
     public Started start(String job, Map<String, String> parameters) {
+        if (FakeCluster.active != null) {
+            throw new IllegalStateException(
+                    "a FakeCluster runs only timers; call the handler of " + job + " with test");
+        }
         String doubt = "job " + job + " may or may not have started; check its runs.";
         return new Started(connection.get().change("work:start", new Wire.Start(job, parameters),
                 Map.of(), Wire.Started.class, doubt, true));

@@ -26,7 +26,7 @@ public interface Listener {
     default void succeeded(Run run) {}
 
     /**
-     * The handler has thrown {@link Skip}.
+     * The handler has thrown {@link Skip} or {@link Later}.
      *
      * @param run its run
      * @param reason that of the skip

@@ -29,6 +29,10 @@ public final class Refused extends RuntimeException {
         return "workers-ask-nodes".equals(code);
     }
 
+    boolean isNoSuchTimer() {
+        return "no-such-timer".equals(code);
+    }
+
     /** This refusal, with the warning that the attempt which ended in {@code doubt} may count. */
     Refused after(Exception doubt) {
         Refused refused = new Refused(status, code, getMessage()

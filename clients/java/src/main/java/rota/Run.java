@@ -3,6 +3,7 @@ package rota;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
@@ -38,6 +39,7 @@ public final class Run {
     /** Returns when the run has a lease or is cancelled. */
     private final Runnable awaitLease;
     private final Map<String, String> results = new ConcurrentHashMap<>();
+    private volatile boolean hasRecorded;
 
     Run(Wire.Offer offer, PayloadMapper mapper, Runnable awaitLease) {
         this.offer = offer;
@@ -83,6 +85,44 @@ public final class Run {
     /** {@return the number of the attempt, from 1} */
     public int attempt() {
         return offer.attempt();
+    }
+
+    /** {@return whether no retry follows a failure; false from nodes before 0.5.0} */
+    public boolean isLastAttempt() {
+        return offer.retries_left() != null && offer.retries_left() == 0;
+    }
+
+    /**
+     * Records this work in the table {@code rota_guard}; call it first in the transaction that does
+     * the work.
+     *
+     * @param transaction its connection; in Spring, {@code SpringTransaction.connection(dataSource)}
+     * @throws AlreadyDone if an earlier attempt has committed; let it pass, and the run succeeds
+     * @throws IllegalStateException with auto-commit, which would commit the record alone; or if
+     *     the database refuses the record
+     */
+    public void once(java.sql.Connection transaction) {
+        if (offer.guard() == null) {
+            throw new IllegalStateException("run.once needs nodes of 0.5.0 or later; update the"
+                    + " node that has started this run");
+        }
+        try {
+            if (transaction.getAutoCommit()) {
+                throw new IllegalStateException("run.once needs a transaction; add @Transactional,"
+                        + " or turn auto-commit off");
+            }
+            Rows.insert(transaction, "rota_guard", Map.of("job", offer.guard().job(),
+                    "instant", offer.guard().instant(), "fence", fence(), "run", id()));
+            hasRecorded = true;
+        } catch (SQLException error) {
+            if (!Rows.isDuplicate(error)) {
+                throw Rows.failure("rota_guard", error);
+            } else if (hasRecorded) {
+                throw new IllegalStateException("run.once was called twice in one attempt; do all"
+                        + " of the work in one transaction");
+            }
+            throw new AlreadyDone();
+        }
     }
 
     /** {@return which part of how many it is} */

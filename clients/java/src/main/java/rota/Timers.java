@@ -3,12 +3,13 @@ package rota;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -25,8 +26,8 @@ public final class Timers {
     static volatile PayloadMapper processMapper;
 
     private static final String IN_DOUBT = "the timer may or may not be changed; call again.";
-    /** Over 31 years, and less than every Unix time since 2001. */
-    private static final long DATE_LIKE_SECONDS = 1_000_000_000;
+    private static final int BATCH_ITEMS = 1_000;
+    private static final int BATCH_CHARACTERS = 256 << 10;
 
     private final String job;
     private final Supplier<Connection> connection;
@@ -114,6 +115,98 @@ public final class Timers {
     }
 
     /**
+     * {@return these timers as part of a transaction of the application}
+     *
+     * @param transaction its connection; in Spring, {@code SpringTransaction.connection(dataSource)}
+     */
+    public Outbox within(java.sql.Connection transaction) {
+        return new Outbox(this, transaction, Outbox.TABLE);
+    }
+
+    /**
+     * Sets a timer now.
+     *
+     * @param timer with its key, time and payload
+     * @return the answer, whose result is {@code SET} or {@code EXISTED}
+     */
+    public TimerChange add(NewTimer timer) {
+        return TimerChange.of(timer.key, send(setting(timer)));
+    }
+
+    /**
+     * Sets many timers, in requests of up to 1,000.
+     *
+     * @param timers after an exception some may be set, and the same list can be sent again
+     * @return an answer for each
+     */
+    public List<TimerChange> addAll(List<NewTimer> timers) {
+        List<Wire.TimerChange> items = timers.stream().map(this::setting).toList();
+        List<TimerChange> changes = new ArrayList<>();
+        while (changes.size() < items.size()) {
+            int end = changes.size();
+            int limit = Math.min(items.size(), end + BATCH_ITEMS);
+            for (int size = 0; end < limit && size < BATCH_CHARACTERS; end++) {
+                size += JsonWriter.write(items.get(end)).length();
+            }
+            for (Wire.TimerResult result : send(items.subList(changes.size(), end))) {
+                changes.add(TimerChange.of(items.get(changes.size()).key(), result));
+            }
+        }
+        return changes;
+    }
+
+    /**
+     * Keeps a timer from starting, also one that is set only later.
+     *
+     * @param key that of the timer
+     * @return the answer, whose result is {@code IN_TIME}, {@code TOO_LATE} or {@code UNKNOWN}
+     */
+    public TimerChange tryCancel(String key) {
+        return TimerChange.of(key, send(new Wire.TimerChange(key, "cancel", null, null, null, null)));
+    }
+
+    /**
+     * {@return the timer with its progress and results} It is empty if Rota has none with this key,
+     * as while it is still in the outbox.
+     *
+     * @param key that of the timer
+     */
+    public Optional<Timer> get(String key) {
+        FakeCluster fake = FakeCluster.active;
+        if (fake != null) {
+            return fake.timers(job).stream().filter(timer -> timer.key().equals(key)).findAny();
+        }
+        try {
+            return Optional.of(Timer.of(connection.get().change(path(key), null, Map.of(),
+                    Wire.Timer.class, "the timer could not be read.", isInterruptible)));
+        } catch (Refused refused) {
+            if (!refused.isNoSuchTimer()) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Waits until the timer exists and is finished, also while nodes are unavailable.
+     *
+     * @param key that of the timer
+     * @param timeout a node is asked at least once
+     * @return the timer, also if it has failed
+     * @throws TimeoutException if it has not finished by then; the timer goes on
+     * @throws InterruptedException if this thread is interrupted; the timer goes on
+     */
+    public Timer await(String key, Duration timeout) throws InterruptedException, TimeoutException {
+        FakeCluster fake = FakeCluster.active;
+        if (fake != null) {
+            return fake.await(job, key, timeout);
+        }
+        return Timer.of(connection.get().poll(path(key), null, Wire.Timer.class, timeout,
+                view -> Timer.of(view).isFinished() ? null : "it is " + view.state(),
+                "the timer " + key + " of job " + job, "rota timer show " + job + " " + key));
+    }
+
+    /**
      * Has the job start after a delay.
      *
      * @param key the application's name for the timer, of at most 200 bytes
@@ -134,12 +227,7 @@ public final class Timers {
      * @param payload is turned into JSON now
      */
     public BooleanSupplier prepare(String key, Duration delay, Object payload) {
-        if (delay.getSeconds() >= DATE_LIKE_SECONDS) {
-            throw new IllegalArgumentException("a delay of " + delay.getSeconds()
-                    + " seconds looks like a date; give an Instant");
-        }
-        String in = Math.max(0, delay.toMillis()) + "ms";
-        return prepare(key, null, in, payload);
+        return prepare(NewTimer.of(payload).key(key).after(delay));
     }
 
     /**
@@ -162,28 +250,48 @@ public final class Timers {
      * @param payload is turned into JSON now
      */
     public BooleanSupplier prepare(String key, Instant time, Object payload) {
-        String at = time.truncatedTo(ChronoUnit.MILLIS).toString();
-        return prepare(key, at, null, payload);
+        return prepare(NewTimer.of(payload).key(key).at(time));
     }
 
     /**
      * Keeps a timer from starting, also one that is set only later.
      *
      * @param key that of the timer
-     * @return true if it will never start, and false if it has started already
+     * @return false if it has started; true also if it has run and been forgotten, which {@link
+     *     #tryCancel} tells apart
      */
     public boolean cancel(String key) {
-        return send(new Wire.TimerChange(key, "cancel", null, null, null, null))
-                .equals("cancelled");
+        return tryCancel(key).result() != TimerChange.Result.TOO_LATE;
     }
 
-    private BooleanSupplier prepare(String key, String at, String in, Object payload) {
+    private BooleanSupplier prepare(NewTimer timer) {
+        Wire.TimerChange change = setting(timer);
+        return () -> !send(change).result().equals("kept");
+    }
+
+    private Wire.TimerChange setting(NewTimer timer) {
+        String payload = payloadText(timer);
+        return new Wire.TimerChange(timer.key, null,
+                timer.time == null ? null : timer.time.toString(),
+                timer.time == null ? timer.delayMillis + "ms" : null,
+                payload == null ? null : Verbatim.of(payload), ifExists);
+    }
+
+    /** Null if there is none. */
+    String payloadText(NewTimer timer) {
         PayloadMapper chosen = mapper == null ? processMapper : mapper;
-        Verbatim text = payload == null ? null : Verbatim.of(Payloads.write(payload, chosen));
-        return () -> !send(new Wire.TimerChange(key, null, at, in, text, ifExists)).equals("kept");
+        return timer.payload == null ? null : Payloads.write(timer.payload, chosen);
     }
 
-    private Map<String, String> headers() {
+    boolean isReplacing() {
+        return ifExists.equals("replace");
+    }
+
+    private String path(String key) {
+        return "jobs/" + Connection.escaped(job) + "/timers/" + Connection.escaped(key);
+    }
+
+    Map<String, String> headers() {
         Map<String, String> headers = new TreeMap<>();
         Map<String, Long> all = new TreeMap<>(PROCESS_BUILDS);
         all.putAll(builds);
@@ -196,14 +304,21 @@ public final class Timers {
         return headers;
     }
 
-    private String send(Wire.TimerChange change) {
-        String path = "jobs/" + Connection.escaped(job) + "/timers:batch";
-        Wire.TimerResults results = connection.get().change(path, Map.of("items", List.of(change)),
-                headers(), Wire.TimerResults.class, IN_DOUBT, isInterruptible);
-        String result = results.items().get(0).result();
-        if (result.equals("over-quota")) {
+    private Wire.TimerResult send(Wire.TimerChange change) {
+        Wire.TimerResult item = send(List.of(change)).get(0);
+        if (item.result().equals("over-quota")) {
             throw new Refused(403, "the tenant has reached its quota of timers");
         }
-        return result;
+        return item;
+    }
+
+    private List<Wire.TimerResult> send(List<Wire.TimerChange> changes) {
+        FakeCluster fake = FakeCluster.active;
+        if (fake != null) {
+            return fake.change(job, changes);
+        }
+        String path = "jobs/" + Connection.escaped(job) + "/timers:batch";
+        return connection.get().change(path, Map.of("items", changes), headers(),
+                Wire.TimerResults.class, IN_DOUBT, isInterruptible).items();
     }
 }

@@ -20,13 +20,16 @@ final class Wire {
     record Offer(
             String run, long fence, String job, String handler, String instant, int attempt,
             String shard, String key, Object payload, String timer, String deaf,
-            String traceparent, String payload_text, String local_time, String time_zone) {}
+            String traceparent, String payload_text, String local_time, String time_zone,
+            Integer retries_left, Guard guard) {}
+
+    record Guard(String job, String instant) {}
 
     record Report(String app, long build, String worker, boolean leaving, List<Item> runs) {}
 
     record Item(
             String run, long fence, State state, long at, String text, String why, Long retry_ms,
-            boolean payload_unreadable, boolean before_cancel) {}
+            boolean payload_unreadable, boolean before_cancel, boolean postponed) {}
 
     record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
 
@@ -43,7 +46,13 @@ final class Wire {
 
     record TimerResults(List<TimerResult> items) {}
 
-    record TimerResult(String result) {}
+    record TimerResult(
+            String result, String state, String run, Boolean unknown, Boolean repeated) {}
+
+    record Timer(
+            String job, String key, String state, String due, Object payload, String payload_text,
+            int attempts, Optional<String> reason, Optional<rota.Timer.Progress> progress,
+            Optional<Map<String, String>> results, Optional<Boolean> results_incomplete) {}
 
     record Start(String job, Map<String, String> parameters) {}
 

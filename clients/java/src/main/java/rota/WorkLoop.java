@@ -77,7 +77,7 @@ final class WorkLoop {
     WorkLoop(Settings settings) {
         this.settings = settings;
         polls = new Connection(settings.connection());
-        pollNode.set(settings.connection().randomNode());
+        pollNode.set(settings.connection().order().get(0));
         reportNode.set(pollNode.get());
     }
 
@@ -272,6 +272,9 @@ final class WorkLoop {
 
     private void leaveNode(int asked, Request failed, Throwable error) {
         int next = (asked + 1) % settings.connection().nodeCount();
+        if (!(error instanceof Refused)) {
+            settings.connection().recordFailure(asked);
+        }
         boolean hasPollMoved = pollNode.compareAndSet(asked, next);
         if (failed == Request.REPORT) {
             reportNode.compareAndSet(asked, next);

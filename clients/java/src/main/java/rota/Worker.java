@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -209,6 +210,9 @@ public final class Worker implements AutoCloseable {
      * @throws Refused if a node refuses the token or the jobs by then; a later refusal is logged
      */
     public Worker start() {
+        if (FakeCluster.active != null) {
+            return this;
+        }
         WorkLoop begun = begin();
         begun.ready.copy().completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
         throwRefusal(begun);
@@ -270,7 +274,8 @@ public final class Worker implements AutoCloseable {
         String now = Instant.now().toString();
         String text = Payloads.write(payload, settings.mapper());
         Wire.Offer offer = new Wire.Offer("test", 1, handler, handler, now, 1, "1/1", "test",
-                JsonReader.read(text), null, null, null, payload == null ? null : text, now, "UTC");
+                JsonReader.read(text), null, null, null, payload == null ? null : text, now, "UTC",
+                1, new Wire.Guard(UUID.randomUUID().toString(), now));
         Run run = new Run(offer, settings.mapper(), () -> {});
         End end = End.of(settings.handlers().get(handler), settings.listeners(), run);
         end.tell(settings.listeners(), run);

@@ -1,0 +1,48 @@
+import RotaWorker
+import Synchronization
+import Testing
+
+@Suite struct `A fake cluster` {
+    private let timers = Timers(of: "mail")
+
+    @Test func `answers as a node does`() async throws {
+        let worker = Worker("shop") {
+            On("mail") { (to: String, run) in run.set("to", to) }.byTimers(keep: .seconds(7_200))
+        }
+        try await FakeCluster.with(worker) { rota in
+            let now = try NewTimer("ada", key: "ran")
+            var changes = try await timers.add([now, now, NewTimer(key: "waits", in: .seconds(60))])
+            try await rota.advance()
+            #expect(try await timers.get("ran")?.results == ["to": "ada"])
+            for key in ["waits", "ran", "never"] { changes.append(try await timers.tryCancel(key)) }
+            try await rota.advance(by: .seconds(10_000))
+            changes.append(try await timers.tryCancel("ran"))
+            #expect(
+                changes.map(\.result) == [
+                    .set, .existed, .set, .inTime, .tooLate, .unknown, .unknown,
+                ]
+            )
+        }
+    }
+
+    @Test func `throws a failure, and commits the work of its retry once`() async throws {
+        let guards = Mutex<Set<String>>([])
+        let lastAttempts = Mutex<[Bool]>([])
+        let worker = Worker("shop") {
+            On("mail") { run in
+                lastAttempts.withLock { $0.append(run.isLastAttempt) }
+                if run.attempt == 1 { throw Later(.seconds(600)) }
+                try await run.once { job, instant, _, _ in
+                    guards.withLock { $0.insert(job + instant).inserted }
+                }
+                throw Failed("the reply to the commit was lost")
+            }.byTimers(retries: 1)
+        }
+        try await FakeCluster.with(worker) { rota in
+            let key = try await timers.add(NewTimer()).key
+            await #expect(throws: Failed.self) { try await rota.advance(by: .seconds(600)) }
+            #expect(try await timers.wait(for: key, timeout: .seconds(60)).state == "done")
+        }
+        #expect(lastAttempts.withLock { $0 } == [false, false, true])
+    }
+}

@@ -1,0 +1,219 @@
+"""A stand-in for the nodes, for an application's unit tests."""
+
+from __future__ import annotations
+
+import asyncio
+import datetime
+import itertools
+import re
+import threading
+import time
+import uuid
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from ._database import Database
+from ._errors import Failed, Later, Skip
+from ._outbox import TABLE
+from ._run import Run, local_offer, running_loop
+from ._timer_values import NewTimer, Timer
+from ._values import Object, payload_of
+from ._waiting import seconds_of
+
+if TYPE_CHECKING:
+    from ._worker import Worker
+
+# A handler that always asks for another attempt at once would otherwise hang its test.
+ATTEMPT_LIMIT = 10_000
+_UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86_400}
+
+
+def _seconds(duration: object) -> float:
+    parts = re.findall(r"([\d.]+)(ms|s|m|h|d)", str(duration))
+    if not parts:
+        raise ValueError(f"a FakeCluster cannot read the duration {duration}; write it as 1h30m, or as a timedelta")
+    return sum(float(number) * _UNITS[unit] for number, unit in parts)
+
+
+def _moment(seconds: float) -> datetime.datetime:
+    return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc)
+
+
+@dataclass
+class _Entry:
+    """One setting of a timer."""
+
+    timer: Timer
+    payload_text: str | None
+    # When it starts next, or when it has ended.
+    at: float
+    retries: int = 0
+    is_placeholder: bool = False
+    is_stopped: bool = False
+    identity: str = field(default_factory=lambda: uuid.uuid4().hex)
+
+
+class FakeCluster:
+    """Inside `with`, all Timers and Workers of this process use it instead of nodes. Nothing runs until `advance` is called.
+
+    It runs the jobs that `workers` declare, and only keeps the timers of others. `outbox` is a connection or an Engine, on which it
+    reads the rows that are written from now on; it changes none.
+    """
+
+    active: ClassVar[FakeCluster | None] = None
+
+    def __init__(self, *workers: Worker, outbox: Any = None, table: str = TABLE) -> None:
+        self._jobs = {job["name"]: (worker, job["spec"]) for worker in workers for job in worker._jobs}
+        self._outbox = outbox
+        self._table = table
+        self._seen_rows: set[str] = set()
+        self._entries: dict[tuple[str, str], _Entry] = {}
+        self._loops: dict[Worker, asyncio.AbstractEventLoop | None] = {}
+        self._fences = itertools.count(1)
+        self._offset = 0.0
+        self._lock = threading.RLock()
+
+    def __enter__(self) -> FakeCluster:
+        if FakeCluster.active:
+            raise RuntimeError("another FakeCluster is active in this process; leave its `with` first")
+        self._seen_rows |= {row["uid"] for row in self._rows()}
+        FakeCluster.active = self
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        FakeCluster.active = None
+
+    @property
+    def now(self) -> datetime.datetime:
+        """The real time, plus all that `advance` has added."""
+        return _moment(self._now())
+
+    def timers(self, job: str | None = None) -> list[Timer]:
+        """The timers of one job or of all, in the order in which they are due."""
+        self._drain()
+        found = (entry.timer for entry in list(self._entries.values()) if job in (None, entry.timer.job))
+        return sorted(found, key=lambda timer: timer.due)
+
+    def advance(self, by: float | datetime.timedelta = 0, *, raises: bool = True) -> None:
+        """Moves time on, and runs what becomes due in this thread, with the hooks, retries and whatever the handlers set.
+
+        It stops at a failed attempt and raises its exception. With `raises=False` it goes on, and the timer shows the failure.
+        """
+        if running_loop() and running_loop() in self._loops.values():
+            raise RuntimeError("advance would block the loop of the async handlers; write: await cluster.advance_async()")
+        offset = self._offset + seconds_of(by)
+        attempts: dict[tuple[str, str], int] = {}
+        while entry := self._next(offset):
+            name = entry.timer.job, entry.timer.key
+            attempts[name] = attempts.get(name, 0) + 1
+            if attempts[name] > ATTEMPT_LIMIT:
+                raise RuntimeError(f"the timer {name[1]} of {name[0]} has run {ATTEMPT_LIMIT} times, and is due again")
+            self._offset = max(self._offset, entry.at - time.time())
+            if (error := self._run(entry)) and raises:
+                raise error
+        self._offset = max(self._offset, offset)
+        self._forget()
+
+    async def advance_async(self, by: float | datetime.timedelta = 0, *, raises: bool = True) -> None:
+        """Like `advance`, for a test that runs on the handlers' event loop."""
+        await asyncio.to_thread(self.advance, by, raises=raises)
+
+    def _now(self) -> float:
+        return time.time() + self._offset
+
+    def _next(self, last_offset: float) -> _Entry | None:
+        """The first timer that is due when the clock is so far ahead of the real one."""
+        self._drain()
+        self._forget()
+        through = time.time() + last_offset
+        waiting = [entry for entry in list(self._entries.values()) if entry.timer.state == "waiting" and entry.timer.job in self._jobs]
+        due = sorted((entry for entry in waiting if entry.at <= through), key=lambda entry: entry.at)
+        return due[0] if due else None
+
+    def _forget(self) -> None:
+        for name, entry in list(self._entries.items()):
+            settings = self._jobs[name[0]][1].get("timers") if name[0] in self._jobs else None
+            if entry.timer.state in ("done", "cancelled") and entry.at + _seconds((settings or {}).get("keep", "1d")) <= self._now():
+                del self._entries[name]
+
+    def _rows(self) -> list[Object]:
+        columns = "id", "uid", "job", "timer_key", "op", "due", "delay_seconds", "payload"
+        if hasattr(self._outbox, "raw_connection"):
+            with self._outbox.connect() as connection:
+                return Database(connection).select(self._table, columns)
+        return [] if self._outbox is None else Database(self._outbox).select(self._table, columns)
+
+    def _drain(self) -> None:
+        with self._lock:
+            for row in self._rows():
+                if row["uid"] in self._seen_rows:
+                    continue
+                self._seen_rows.add(row["uid"])
+                timer = NewTimer(key=row["timer_key"] or row["uid"], when=row["delay_seconds"] or 0, replace=row["op"] == "replace")
+                timer.payload_text = row["payload"]
+                if row["delay_seconds"] is None:
+                    timer.time = datetime.datetime.fromisoformat(row["due"].replace("Z", "+00:00"))
+                self._apply(row["job"], timer.key if row["op"] == "cancel" else timer)
+
+    def _change(self, job: str, change: NewTimer | str) -> Object:
+        self._drain()
+        return self._apply(job, change)
+
+    def _apply(self, job: str, change: NewTimer | str) -> Object:
+        """Sets a timer, or cancels a key, and answers as a node does."""
+        with self._lock:
+            key, now = change if isinstance(change, str) else change.key, self._now()
+            entry = self._entries.get((job, key))
+            if isinstance(change, str):
+                entry = entry or _Entry(Timer(job, key, "cancelled", self.now), None, now, is_placeholder=True)
+                entry.is_stopped = True
+                if entry.timer.state in ("waiting", "failed"):
+                    entry.timer, entry.at = replace(entry.timer, state="cancelled"), now
+                result = "started" if entry.timer.attempts else "cancelled"
+            elif entry and not change.replace:
+                result = "kept"
+            else:
+                due = change.time or _moment(now + change.delay_ms / 1000)
+                timer = Timer(job, key, "waiting", due, payload_of({"payload_text": change.payload_text or "null"}))
+                result, entry = "created", _Entry(timer, change.payload_text, max(now, due.timestamp()))
+            self._entries[job, key] = entry
+            return {"result": result, "state": entry.timer.state, "unknown": entry.is_placeholder}
+
+    def _run(self, entry: _Entry) -> Exception | None:
+        """Makes one attempt, and returns its failure."""
+        worker, spec = self._jobs[entry.timer.job]
+        retries = spec.get("retries") or 0
+        retries = retries if isinstance(retries, dict) else {"limit": retries}
+        timer = entry.timer = replace(entry.timer, state="running", attempts=entry.timer.attempts + 1)
+        offer = local_offer(timer.job, entry.payload_text, timer.due, entry.identity)
+        left = retries.get("limit", 0) - entry.retries
+        run = Run(offer | {"timer": timer.key, "attempt": timer.attempts, "fence": next(self._fences), "retries_left": left})
+        state, delay, failure = "done", 0.0, None
+        try:
+            worker._handlers.call(spec["worker"]["handler"], run, self._loops.get(worker))
+        except Skip:
+            pass
+        except Later as later:
+            state, delay = "waiting", later.retry_ms / 1000
+        except Exception as error:
+            chosen = error.retry_ms if isinstance(error, Failed) else None
+            backoff = min(_seconds(retries.get("backoff", "1s")) * 2**entry.retries, _seconds(retries.get("backoff_limit", "5m")))
+            state, failure = "waiting" if left > 0 and chosen != -1 else "failed", error
+            delay = 0 if state == "failed" else backoff if chosen is None else chosen / 1000
+            entry.retries += 1
+        state = "cancelled" if entry.is_stopped and state != "done" else state
+        reason = f"{type(failure).__name__}: {failure}" if failure else None
+        entry.timer = replace(timer, state=state, results=run.results, reason=reason)
+        entry.at = self._now() + delay
+        return failure
+
+    def _wait(self, job: str, key: str, seconds: float) -> Timer:
+        """Lets up to `seconds` pass, as a caller who waits would."""
+        last_offset = self._offset + seconds
+        while True:
+            self.advance(raises=False)
+            if (entry := self._entries.get((job, key))) and entry.timer.is_finished:
+                return entry.timer
+            if not (following := self._next(last_offset)):
+                raise TimeoutError(f"the timer {key} of {job} has no result after {seconds:g} s")
+            self._offset = max(self._offset, following.at - time.time())

@@ -1,0 +1,53 @@
+"""Setting and cancelling timers as part of the application's own transaction."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from ._database import Database
+from ._timer_values import NewTimer, Origin, When
+from ._values import time_text
+
+TABLE = "rota_outbox"
+
+
+class Outbox:
+    """Writes rows that take effect if the connection's transaction commits. Get one from `Timers.within`.
+
+    It needs no node, and so cannot say whether a key existed or a cancellation was in time.
+    """
+
+    def __init__(self, job: str, origin: Origin, connection: object, table: str) -> None:
+        if not re.fullmatch(r"([A-Za-z_]\w*\.)?[A-Za-z_]\w*", table, re.ASCII):
+            raise ValueError(f"{table!r} is no name of a table; write one such as {TABLE}")
+        self._job = job
+        self._origin = origin
+        self._database = Database(connection)
+        self._table = table
+
+    def add(self, payload: object = None, *, key: object = None, when: When = 0, replace: bool = False) -> str:
+        """Sets a timer, with the arguments of NewTimer, and returns its key. A delay counts from now, by the database's clock."""
+        return self.add_all([NewTimer(payload, key=key, when=when, replace=replace, _depth=3)])[0]
+
+    def add_all(self, timers: Iterable[NewTimer]) -> list[str]:
+        """Sets many timers, and returns their keys."""
+        keys = []
+        for timer in timers:
+            row: dict[str, object] = {"op": "replace" if timer.replace else "set", "payload": timer.payload_text}
+            row |= {"due": timer.time and time_text(timer.time), "delay_seconds": None if timer.time else timer.delay_ms / 1000}
+            self._insert(timer.key, row | {"builds": self._origin.builds, "traceparent": self._origin.traceparent})
+            keys.append(timer.key)
+        return keys
+
+    def cancel(self, key: object) -> None:
+        """Cancels a timer, unless it starts before Rota has read the row."""
+        self._insert(str(key), {"op": "cancel"})
+
+    def _insert(self, key: str, row: dict[str, object]) -> None:
+        # Rota would refuse the row too, but only after the commit.
+        if not 0 < len(key.encode(errors="replace")) <= 200 or re.search(r"[\x00-\x1f\x7f-\x9f]|^\.\.?$", key):
+            raise ValueError(f"{key[:40]!r} is no key of a timer; write 1 to 200 bytes without control characters")
+        if len(str(row.get("payload")).encode()) > 65_536:
+            raise ValueError(f"the payload of the timer {key} has over 64 KiB; store the data, and pass its id")
+        self._database.insert(self._table, {"job": self._job, "timer_key": key} | row)
