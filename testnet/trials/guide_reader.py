@@ -120,14 +120,16 @@ class GuideReader:
         assert not note or note[0] in " ".join(shown), f"{line} draws a note that its page does not show:\n{printed}"
         return printed
 
-    def follow(self, page: Page) -> None:
+    def follow(self, page: Page, only: str = "") -> None:
+        """`only` is a pattern for the blocks of commands that are typed."""
         self.start_cluster()
         text = page.text
         for written, local in self.replacements.items():
             text = text.replace(written, local)
         for language, block in FENCE.findall(re.sub(r"https?://[\w.-]*example\.com(:\d+)?", self.server.url, text)):
             if language == "console":
-                self.follow_commands(block)
+                if re.search(only, block):
+                    self.follow_commands(block)
             elif name := FILE_NAME.match(block):
                 path = self.home / name[1]
                 path.parent.mkdir(parents=True, exist_ok=True)

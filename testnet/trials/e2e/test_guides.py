@@ -43,3 +43,13 @@ def test_examples(page: Page) -> None:
     set_up = runpy.run_path(str(script))["set_up"] if script.exists() else contextlib.nullcontext
     with guide_reader() as reader, set_up(reader):
         reader.follow(page)
+
+
+@pytest.mark.parametrize("name", ["django", "fastapi", "spring"])
+def test_the_unit_tests_of_a_recipe_need_no_cluster(name: str) -> None:
+    page = Page(ROOT / f"docs/recipes/{name}.md")
+    with guide_reader() as reader:
+        reader.nodes = 0
+        runpy.run_path(str(ROOT / f"testnet/trials/guide_setups/{name_of(page)}.py"))["provide"](reader)
+        assert re.search(r"^\$ .*test", page.text, re.M)
+        reader.follow(page, only=r"rota outbox schema|test")

@@ -23,6 +23,7 @@ from django.core.wsgi import get_wsgi_application
 application = get_wsgi_application()
 from . import jobs
 """,
+    "migrations/__init__": "",
     "urls": """
 from django.urls import path
 from .views import place_order
@@ -38,7 +39,7 @@ used_connections = []
 
 class Order(models.Model):
     number = models.IntegerField(primary_key=True)
-    paid = models.BooleanField(default=False)
+    state = models.CharField(max_length=9, default="open")
 
     def reserve_stock(self):
         if self.number == 4713:
@@ -49,17 +50,20 @@ class Order(models.Model):
         print(f"cancelling {self.number} in {os.getpid()}.", flush=True)
         while os.path.exists("hold"):
             time.sleep(0.01)
+        self.state = "cancelled"
+        self.save()
 """,
     "too_early": """
 from .wsgi import application, jobs
 jobs.worker.start()
 """,
     "refused_timer": """
-from django.db import transaction
+from django.db import connection, transaction
 from rota_worker import Timers
 with transaction.atomic():
     Timers("no-such-job").set_on_commit(1, 600, on_failure=lambda error: print("told of", type(error).__name__))
     Timers("cancel-order").set_on_commit(4714, 600)
+    Timers("cancel-order").within(connection).add(key=4715, when=600)
 """,
 }
 SETTINGS = "ROTA_TOKEN=$token ROTA_URL=http://$node"
@@ -68,14 +72,15 @@ SETTINGS = "ROTA_TOKEN=$token ROTA_URL=http://$node"
 def check_timers(reader: GuideReader, server: WebServer) -> None:
     reader.expect(f"curl -sS -X POST http://127.0.0.1:{server.port}/orders/4713", "Bad Request (400)")
     reader.expect(f"{SETTINGS} {sys.executable} -m shop.refused_timer", "setting timer 1 of no-such-job has failed", "told of Refused")
-    keys = reader.expect("rota timer list cancel-order", "4714").split()
+    keys = reader.expect("rota timer list cancel-order", "4714", "4715").split()
     assert "4713" not in keys, "a transaction that was rolled back sets no timer"
 
 
 def check_stop(reader: GuideReader, server: WebServer, master: int) -> None:
     (reader.home / "hold").touch()
     reader.expect(f"curl -fsS -X POST http://127.0.0.1:{server.port}/orders/4712", "placed")
-    reader.expect("rota timer set cancel-order 4712 --in 0s --replace")
+    reader.expect("rota timer list cancel-order", "4712 …")
+    reader.expect("rota timer start cancel-order 4712")
     process = server.wait_for(r"cancelling 4712 in (\d+)\.")[1]
     os.kill(master, signal.SIGTERM)
     server.wait_for(rf"Worker exiting \(pid: {process}\)")
@@ -84,14 +89,20 @@ def check_stop(reader: GuideReader, server: WebServer, master: int) -> None:
     server.wait_for("Shutting down: Master")
 
 
+def provide(reader: GuideReader) -> None:
+    (reader.home / "shop/migrations").mkdir(parents=True)
+    for name, text in ({"__init__": ""} | PROJECT).items():
+        (reader.home / f"shop/{name}.py").write_text(text)
+    reader.environment |= {"DJANGO_SETTINGS_MODULE": "shop.settings", "PYTHONPATH": "clients/python", "PYTHONDONTWRITEBYTECODE": "1"}
+    reader.replacements |= {"python manage.py": f"{sys.executable} -m django", "/srv/shop": str(reader.home)}
+    reader.expect(f"{sys.executable} -m django makemigrations shop --skip-checks")
+
+
 @contextlib.contextmanager
 def set_up(reader: GuideReader) -> Iterator[None]:
     server = WebServer(reader, "gunicorn", "shop.wsgi")
-    (reader.home / "shop").mkdir()
-    for name, text in ({"__init__": ""} | PROJECT).items():
-        (reader.home / f"shop/{name}.py").write_text(text)
-    reader.environment |= {"DJANGO_SETTINGS_MODULE": "shop.settings", "node": reader.replacements["127.0.0.1:8482"]}
-    reader.expect(f"{sys.executable} -m django migrate --run-syncdb --skip-checks")
+    provide(reader)
+    reader.environment["node"] = reader.replacements["127.0.0.1:8482"]
     yield
     master = int(server.wait_for(r"Listening at: \S+ \((\d+)\)")[1])
     process = int(server.wait_for(r"cancelling 4711 in (\d+)\.")[1])

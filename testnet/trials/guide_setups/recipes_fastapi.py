@@ -3,6 +3,7 @@
 import contextlib
 import os
 import signal
+import sys
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -29,8 +30,14 @@ class Ledger(BaseHTTPRequestHandler):
     do_POST = do_GET
 
 
+def provide(reader: GuideReader) -> None:
+    reader.environment |= {"PYTHONPATH": "clients/python", "PYTHONDONTWRITEBYTECODE": "1"}
+    reader.replacements["python -m pytest"] = f"{sys.executable} -m pytest"
+
+
 @contextlib.contextmanager
 def set_up(reader: GuideReader) -> Iterator[None]:
+    provide(reader)
     server = WebServer(reader, "uvicorn", "billing:app")
     ledger = reader.stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Ledger))
     threading.Thread(target=ledger.serve_forever, args=(0.05,), daemon=True).start()

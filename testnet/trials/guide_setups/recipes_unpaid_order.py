@@ -1,13 +1,15 @@
-"""Checks that the shop was asked to cancel only the unpaid order."""
+"""Provides the database, and checks that each order has ended in one way."""
 
 import contextlib
 from collections.abc import Iterator
 
+from guide_database import query, start_shop_database
 from guide_reader import GuideReader
 
 
 @contextlib.contextmanager
 def set_up(reader: GuideReader) -> Iterator[None]:
+    url = start_shop_database(reader)
+    reader.replacements["psql shop"] = f"psql -X -v ON_ERROR_STOP=1 {url}"
     yield
-    calls = {(request.path, request.headers["Authorization"]) for request in reader.server.requests}
-    assert calls == {("/orders/4712/cancel", "Bearer example-token")}
+    assert query(url, "SELECT * FROM orders ORDER BY number").split() == ["4711|paid", "4712|cancelled"]
