@@ -2244,7 +2244,7 @@ declare namespace API {
     progress?: RunProgress;
     /** The results that the last attempt has set, once it has ended. */
     results?: Record<string, string>;
-    /** Whether results are missing, because a timer keeps only 4 KiB of them. */
+    /** Whether results may be missing: they exceed 4 KiB, or an earlier attempt did the work. */
     results_incomplete?: boolean;
     /** The timer's outcome, or what it is waiting for. */
     verdict: string;

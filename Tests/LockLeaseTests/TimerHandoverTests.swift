@@ -25,7 +25,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `keeps the last results, and uses no retry to postpone`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1, "node_loss": "never"])
+        let timers = try await TimerBench(backEnd, ["retries": 1])
         try await timers.set()
         let later = Reasons.endings.postponed(.zero)
         let ends: [(RunState, Reason?)] = [

@@ -96,6 +96,18 @@ import Vocabulary
         #expect(results.map { $0 == .applied(note: nil) } == reached)
     }
 
+    @Test(arguments: [
+        ("team/shop/outbox", "team/bank/mail", false), ("shop/outbox", "invoice", true),
+    ])
+    func `find an app whose name has a slash or a capital`(
+        outbox: String,
+        job: String,
+        isReached: Bool
+    ) async throws {
+        try await shop.make(job, ["worker": ["app": "Shop", "handler": "mail"], "timers": [:]])
+        #expect((await apply([[.job: job]], from: outbox) == [.applied(note: nil)]) == isReached)
+    }
+
     @Test(arguments: [("shop/outbox", true), ("shop", false)])
     func `cannot be given the whole tenant by an app's token`(name: String, isTaken: Bool) async {
         let spec: Value = ["sql": ["connection": "db", "outbox": "rota_outbox"]]

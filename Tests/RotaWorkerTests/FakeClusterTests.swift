@@ -41,7 +41,8 @@ import Testing
         try await FakeCluster.with(worker) { rota in
             let key = try await timers.add(NewTimer()).key
             await #expect(throws: Failed.self) { try await rota.advance(by: .seconds(600)) }
-            #expect(try await timers.wait(for: key, timeout: .seconds(60)).state == "done")
+            let timer = try await timers.wait(for: key, timeout: .seconds(60))
+            #expect(timer.state == "done" && timer.resultsIncomplete)
         }
         #expect(lastAttempts.withLock { $0 } == [false, false, true])
     }

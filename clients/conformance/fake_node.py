@@ -181,8 +181,8 @@ class FakeNode(ThreadingHTTPServer):
             looks = len(self.sent(request.path))
             if looks == 1:
                 return 404, {"code": "no-such-timer", "detail": "there is no such timer"}
-            view = {"job": "shop/later", "key": "k", "due": STARTED_INSTANT, "attempts": 1}
-            return 200, view | ({"state": "running"} if looks == 2 else {"state": "done", "results": {"rows": "12"}})
+            view: Object = {"job": "shop/later", "key": "k", "due": STARTED_INSTANT, "attempts": 1}
+            return 200, view | {"state": "running" if looks == 2 else "done", "results": {} if looks == 2 else {"rows": "12"}}
         if request.path == "/v1/work:start":
             return 202, {"job": request.body["job"], "instant": STARTED_INSTANT}
         if request.path == "/v1/work:result":

@@ -189,6 +189,7 @@ export default {
     '地址的末尾部分，须保密。默认为任务的 uid，而 uid 并不保密。',
   "The parameter's type.": '参数值的类型。',
   'A description of the channel.': '渠道的用途。',
+  'Instead of a statement: the table whose rows set and cancel timers.': '代替语句：其中的行用于设置和取消定时器的表。',
   'The SQL statement. It is not a template: bind values with ?.': '数据库要执行的语句。不支持模板，值通过 ? 传入。',
   'The data passed to the handler. Its strings can be templates: see fill_names.':
     '传给处理器的内容。其中的文本可以是模板：参见 fill_names。',

@@ -159,6 +159,7 @@ export const tasks = () => ({
       ['sql.statement', t`Statement`],
       ['sql.parameters', t`Parameters (one per line)`],
       ['sql.password', t`Password`, { form: 'text' }],
+      ['sql.outbox', t`Outbox table, instead of a statement`],
       ['sql.row_limit', t`Rows to print`],
       ['sql.skip', t`Treat as "nothing to do"`],
       ['sql.once', t`Exactly once`],

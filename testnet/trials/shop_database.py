@@ -94,6 +94,11 @@ def shop_database(kind: str) -> Iterator[ShopDatabase]:
         database = ShopDatabase(kind, Path(folder))
         try:
             database.start()
+            if database.server:
+                # MariaDB cannot recover from a kill before it has once written its new files.
+                database.server.terminate()
+                database.server.wait()
+                database.start()
             schema = subprocess.check_output([PROGRAMS / "rota", "outbox", "schema", kind], env={}, text=True)
             for statement in schema.split(";")[:-1]:
                 database.query(statement)

@@ -76,8 +76,11 @@ public final class FakeCluster: Sendable {
         state.withLock { $0.offset = max($0.offset, target) }
     }
 
-    func set(_ new: NewTimer, of job: String) -> TimerChange {
-        update { state in
+    func set(_ new: NewTimer, of job: String) throws -> TimerChange {
+        if let spec = specs[job], spec["timers"] == nil {
+            throw WorkerError("\(job) does not accept timers; declare it with byTimers")
+        }
+        return update { state in
             let old = state.entries.firstIndex { $0.job == job && $0.timer.key == new.key }
             if let old, !new.replaces {
                 return TimerChange(
@@ -195,6 +198,7 @@ public final class FakeCluster: Sendable {
             var entry = state.entries[index]
             entry.timer.state = entry.isStopped && end != "done" ? "cancelled" : end
             (entry.timer.results, entry.timer.reason) = (run.results, failure.map { "\($0)" })
+            entry.timer.resultsIncomplete = run.isAlreadyDone.load(ordering: .relaxed)
             entry.at = state.now + (entry.timer.state == "waiting" ? delay : 0)
             entry.retries += failure == nil ? 0 : 1
             state.entries[index] = entry

@@ -32,6 +32,8 @@ public final class Run: Sendable {
 
     /// The node's description of the run.
     let offer: Offer
+    /// Whether the handler has ended with ``AlreadyDone``.
+    let isAlreadyDone = Atomic(false)
     private let state = Mutex(State())
 
     init(_ offer: Offer) { self.offer = offer }

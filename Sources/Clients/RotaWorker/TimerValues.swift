@@ -2,7 +2,7 @@
 
 public import Foundation
 
-/// A timer to set. Without a key it gets a random one here, so it can safely be sent again.
+/// A timer to set; without a key it gets a random one here, so it can safely be sent again.
 public struct NewTimer: Sendable {
     /// Delays of at least this (31 years) are rejected as Unix timestamps passed by mistake.
     private static let dateLikeDelay = Duration.seconds(1_000_000_000)
@@ -85,9 +85,14 @@ public struct TimerChange: Equatable, Sendable {
     public let result: Result
     /// The timer's state now, as in ``TimerStatus/state``.
     public let state: String?
+    /// Whether it is `set` only because an earlier attempt of the same call had arrived.
+    var isRepeated = false
 }
 
 extension TimerChange {
+    /// Whether the node's last answer says that it has changed the timer.
+    var hasChanged: Bool { result == .set && !isRepeated }
+
     init(_ item: JSON?, of key: String) throws {
         let result: Result =
             switch item?["result"]?.text {
@@ -98,7 +103,12 @@ extension TimerChange {
             case "over-quota": .overQuota
             default: throw WorkerError("the node's response has no result for the timer")
             }
-        self.init(key: key, result: result, state: item?["state"]?.text)
+        self.init(
+            key: key,
+            result: result,
+            state: item?["state"]?.text,
+            isRepeated: item?["repeated"] == .bool(true)
+        )
     }
 }
 
@@ -126,7 +136,7 @@ public struct TimerStatus: Equatable, Sendable {
     public internal(set) var progress: Progress?
     /// What its last attempt has set, once that has ended.
     public internal(set) var results: [String: String] = [:]
-    /// Whether results are missing, because a timer keeps only 4 KiB of them.
+    /// Whether results may be missing: they exceed 4 KiB, or an earlier attempt did the work.
     public internal(set) var resultsIncomplete = false
     let json: JSON?
 

@@ -57,7 +57,7 @@ public struct Timers: Sendable {
         payload: (any Encodable & Sendable)? = nil,
         replacing: Bool = false
     ) async throws -> Bool {
-        try await add(NewTimer(payload, key: key, in: delay, replacing: replacing)).result == .set
+        try await add(NewTimer(payload, key: key, in: delay, replacing: replacing)).hasChanged
     }
 
     /// Like the overload with a delay, but starts the job at `time`, or now if that has passed.
@@ -68,7 +68,7 @@ public struct Timers: Sendable {
         payload: (any Encodable & Sendable)? = nil,
         replacing: Bool = false
     ) async throws -> Bool {
-        try await add(NewTimer(payload, key: key, at: time, replacing: replacing)).result == .set
+        try await add(NewTimer(payload, key: key, at: time, replacing: replacing)).hasChanged
     }
 
     /// Cancels a timer; returns `false` if it has started, and `true` also if it is unknown.
@@ -84,10 +84,12 @@ public struct Timers: Sendable {
         try Self.withinQuota(await add([timer])[0])
     }
 
-    /// Sets many timers. After an error some may be set, and the same list can be sent again.
+    /// Sets many timers; after an error some may be set, and the same list can be sent again.
     @discardableResult
     public func add(_ timers: [NewTimer]) async throws -> [TimerChange] {
-        if let fake = FakeCluster.current.get() { return timers.map { fake.set($0, of: job) } }
+        if let fake = FakeCluster.current.get() {
+            return try timers.map { try fake.set($0, of: job) }
+        }
         var changes: [TimerChange] = []
         while changes.count < timers.count {
             var bytes = 0

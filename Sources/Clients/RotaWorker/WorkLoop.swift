@@ -1,6 +1,7 @@
 // Polls, reports and leases of one worker.
 
 internal import Foundation
+internal import Synchronization
 
 /// Polls nodes for runs, starts their handlers, and sends reports, which renew each run's lease:
 /// the time for which this worker may keep running it.
@@ -365,7 +366,8 @@ actor WorkLoop {
         do {
             try await worker.perform(run)
             // Report success even after cancellation: completed work must not be repeated.
-            return end("succeeded")
+            guard run.isAlreadyDone.load(ordering: .relaxed) else { return end("succeeded") }
+            return end("succeeded").merging(["already_done": .bool(true)]) { $1 }
         } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
             var fields = end("failed", failed.reason, retry: failed.retry)
             if failed.isPayloadUnreadable { fields["payload_unreadable"] = .bool(true) }

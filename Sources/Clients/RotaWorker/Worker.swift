@@ -104,7 +104,7 @@ public struct Worker: Sendable {
         do {
             try await Run.current.withValue(run) { try await handler.body(run) }
         } catch is AlreadyDone {
-            run.log("an earlier attempt has committed this work; nothing was done")
+            run.isAlreadyDone.store(true, ordering: .relaxed)
         }
     }
 }

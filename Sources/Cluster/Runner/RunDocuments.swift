@@ -115,6 +115,7 @@ extension RunOrder {
         grant.firstJob = members[.first]?.string.map { UID($0) }
         grant.waitStart = members[.waitStart]?.integer.map { Instant(unixMilliseconds: $0) }
         grant.inputs = members[.inputs]?.object?.compactMapValues(\.string) ?? [:]
+        grant.freeAttempts = grant.inputs[InputName.freeAttempts].flatMap { Int($0) } ?? 0
     }
 }
 

@@ -65,15 +65,19 @@ extension RunManager {
             addNote("waiting for approval: rota run approve \(run), or rota run refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
-            let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)
-            return try SQLRun(
-                request,
-                at: tenantHost,
-                children: sqlChildren,
-                outbox: (run, { [sendToNode] in sendToNode(.outbox($0)) }),
-                receive: receive
-            )
+            return try start(task, in: context)
         }
+    }
+
+    private func start(_ task: SQLTask, in context: TaskContext) throws(SpawnError) -> SQLRun {
+        let (order, host) = (context.order, context.host)
+        return try SQLRun(
+            try SQLRequest(task, for: order, values: context.values, rule: host.rule),
+            at: host,
+            children: sqlChildren,
+            outbox: (order.grant.run, { [sendToNode] in sendToNode(.outbox($0)) }),
+            receive: context.receive
+        )
     }
 
     private func start(_ task: PodTask, in context: TaskContext) throws(SpawnError) -> PodRun {

@@ -28,8 +28,7 @@ extension RunOrder {
 
     /// How many more attempts the job's `retries` allow after a failure of this one.
     var retriesLeft: Int {
-        let free = grant.inputs[InputName.freeAttempts].flatMap { Int($0) } ?? 0
-        return max(0, spec.retries.limit - (grant.key.attempt - 1 - free))
+        max(0, spec.retries.limit - (grant.key.attempt - 1 - grant.freeAttempts))
     }
 
     /// The payload of the run's timer, if it has one.

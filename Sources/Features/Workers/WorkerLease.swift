@@ -134,7 +134,9 @@ package struct WorkerLease: Sendable {
     package static func end(of item: WorkReport.Item, from worker: WorkerID) -> End? {
         switch item.state {
         case .started, .running: return nil
-        case .succeeded: return End(state: .succeeded, reason: nil)
+        case .succeeded:
+            let reason = item.isAlreadyDone ? Reasons.endings.committedEarlier() : nil
+            return End(state: .succeeded, reason: reason)
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         // The handler is known to have stopped, through no fault of the job.
         case .cancelled where item.isCancelledByStop:

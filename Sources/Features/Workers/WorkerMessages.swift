@@ -77,6 +77,8 @@ package struct WorkReport: Sendable {
         var isBeforeCancel: Bool { value["before_cancel"] == true }
         /// Whether the handler has not failed, but asks for another attempt after ``retry``.
         var isPostponed: Bool { value["postponed"] == true && retry.map { $0 >= .zero } == true }
+        /// Whether the handler has ended on finding that an earlier attempt committed its work.
+        var isAlreadyDone: Bool { value["already_done"] == true }
         /// The item as the worker sent it.
         let value: Value
         /// Whether the worker wants to begin the run, which a leaving worker may not.

@@ -181,7 +181,10 @@ extension TimerRecord {
         attempt.finishedAt = attempt.finishedAt ?? now
         attempt.ledgerKeys = []
         attempt.results = completion.results
-        attempt.hasIncompleteResults = !completion.dropped.isEmpty
+        attempt.hasIncompleteResults =
+            !completion.dropped.isEmpty
+            || completion.ending.details?.reason.codes.first
+                == Reasons.endings.committedEarlier.code
         attempts.append(attempt)
         // An attempt that its node released before the task began does not count as a start.
         if completion.kind == .neverBegan { returned += 1 }

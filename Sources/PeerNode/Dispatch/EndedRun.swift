@@ -14,6 +14,8 @@ package struct EndedRun: Sendable {
     /// The timer that started the run, if any.
     package var timer: TimerKey?
     var isSkippedIfUnstarted = false
+    /// The earlier attempts that used no retry, and so do not lengthen the backoff after a failure.
+    var freeAttempts = 0
 
     /// Builds the completion; `chance` is a random number in `[0, 1)` for the retry jitter.
     package func completion(chance: Double) -> Completion {
@@ -51,7 +53,8 @@ package struct EndedRun: Sendable {
     private func delay(chance: Double) -> Duration {
         let attempt = report.key.attempt
         guard report.state == .returned else {
-            return retries.delay(beforeAttempt: attempt + 1, chance: chance)
+            let counted = report.state == .lost ? attempt : attempt - freeAttempts
+            return retries.delay(beforeAttempt: counted + 1, chance: chance)
         }
         // A node that gives the same run back again and again must not flood the store.
         return .seconds(min(attempt - 1, 10))

@@ -16,6 +16,7 @@ struct OpenRun {
     private let lane: CommitLane
     private let timer: TimerKey?
     private let isSkippedInOutage: Bool
+    private let freeAttempts: Int
 
     /// `spec` is `nil` if the job is not in this node's list.
     init(
@@ -33,6 +34,7 @@ struct OpenRun {
         self.lane = lane
         retries = spec?.retries ?? RetryPolicy()
         timer = grant.cause.timer
+        freeAttempts = grant.freeAttempts
         isSkippedInOutage = grant.cause == .schedule && spec?.storeLoss == .skip
     }
 
@@ -44,7 +46,8 @@ struct OpenRun {
             retries: retries,
             lane: lane,
             timer: timer,
-            isSkippedIfUnstarted: isInOutage && isSkippedInOutage
+            isSkippedIfUnstarted: isInOutage && isSkippedInOutage,
+            freeAttempts: freeAttempts
         )
     }
 }

@@ -1,7 +1,7 @@
 // The node's connection to its runner, which finds or starts it and never loses an order.
 
 internal import LockLease
-package import LogSink
+internal import LogSink
 internal import Messages
 package import Platform
 package import Runner
@@ -276,25 +276,9 @@ package actor RunnerConnection: EventLoopActor {
         reports.removeValue(forKey: number)?.resume(returning: answer)
     }
 
-    /// Ends a run that no worker has taken, so that it can be claimed again.
-    func giveBack(_ run: RunID) { send(.giveBack(run), after: [run]) }
-
-    /// Stops watching a run's Pod, so that another node can adopt it.
-    func handOver(_ run: RunID) { send(.handOver(run), after: [run]) }
-
     var podOrders: [RunOrder] { ordered.values.filter { $0.spec.pod != nil } }
 
     func has(_ run: RunID) -> Bool { ordered[run] != nil }
-
-    /// Reports whether a run's messages were delivered.
-    func settle(_ run: RunID, _ outcome: CallbackOutcome) { send(.settled(run, outcome)) }
-
-    /// Reports what became of the rows of a run's outbox.
-    func answer(_ results: OutboxMessage) { send(.outbox(results)) }
-
-    package func prune(_ policy: LogRetention) {
-        send(.prune(policy))
-    }
 
     /// The runs that the runner has or will receive, as far as this node knows.
     package var runs: Set<RunID> { Set(ordered.keys) }
@@ -338,13 +322,13 @@ package actor RunnerConnection: EventLoopActor {
         stopped()
     }
 
-    private func send(_ request: RunnerRequest) {
+    func send(_ request: RunnerRequest) {
         guard isReady else { return }
         channel?.send(request.line)
     }
 
     /// Sends `request` once the orders to start `runs` have left the queue.
-    private func send(_ request: RunnerRequest, after runs: [RunID]) {
+    func send(_ request: RunnerRequest, after runs: [RunID]) {
         guard runs.contains(where: queue.contains) else { return send(request) }
         deferredRequests.append((request, runs))
     }

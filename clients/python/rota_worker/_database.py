@@ -44,9 +44,13 @@ class Database:
         if self._is_sqlalchemy:
             rows = self._connection.exec_driver_sql(statement).fetchall()
         else:
+            is_idle = not self._is_django and _is_in_transaction(self._connection) is False
             with contextlib.closing(self._connection.cursor()) as cursor:
                 cursor.execute(statement)
                 rows = cursor.fetchall()
+            if is_idle:
+                # In MariaDB, the transaction that this read has opened would see no later commit.
+                self._connection.rollback()
         return [row if isinstance(row, dict) else dict(zip(columns, row)) for row in rows]
 
     @property
@@ -55,14 +59,13 @@ class Database:
         if self._is_django:
             return bool(self._connection.get_autocommit())
         driver = self._connection.connection.dbapi_connection if self._is_sqlalchemy else self._connection
-        # For each family of drivers: PostgreSQL's, MySQL's, and SQLite's or any other.
-        if hasattr(getattr(driver, "info", None), "transaction_status"):
-            return bool(driver.autocommit) and driver.info.transaction_status == 0
         if hasattr(driver, "get_autocommit"):
-            return bool(driver.get_autocommit()) and not getattr(driver, "server_status", 0) & 1
-        is_automatic = getattr(driver, "autocommit", None) is True or getattr(driver, "isolation_level", "") is None
-        is_explicit = getattr(driver, "autocommit", None) is False
-        return is_automatic and not is_explicit and not getattr(driver, "in_transaction", False)
+            is_automatic = driver.get_autocommit()
+        else:
+            # In SQLite's driver before Python 3.12, only the isolation level says so.
+            mode = getattr(driver, "autocommit", None)
+            is_automatic = mode if isinstance(mode, bool) else getattr(driver, "isolation_level", "") is None
+        return bool(is_automatic) and not _is_in_transaction(driver)
 
     def _driver(self) -> Any:
         """The module of a DB-API connection, which may be of a subclass or behind a pool's proxy."""
@@ -73,6 +76,13 @@ class Database:
                 if hasattr(module := sys.modules.get(".".join(parts[:length])), "paramstyle"):
                     return module
         raise TypeError(f"the driver of a {type(inner).__name__} is unknown; pass the DB-API connection itself")
+
+
+def _is_in_transaction(driver: Any) -> bool | None:
+    """Asks the drivers of PostgreSQL, MySQL and SQLite; None for one that cannot tell."""
+    if hasattr(getattr(driver, "info", None), "transaction_status"):
+        return bool(driver.info.transaction_status)
+    return bool(driver.server_status & 1) if hasattr(driver, "server_status") else getattr(driver, "in_transaction", None)
 
 
 def is_duplicate(error: Exception) -> bool:

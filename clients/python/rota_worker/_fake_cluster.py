@@ -13,10 +13,10 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from ._database import Database
-from ._errors import Failed, Later, Skip
+from ._errors import Failed, Later, Refused, Skip
 from ._outbox import TABLE
 from ._run import Run, local_offer, running_loop
-from ._timer_values import NewTimer, Timer
+from ._timer_values import NewTimer, Timer, check_limits
 from ._values import Object, payload_of
 from ._waiting import seconds_of
 
@@ -52,12 +52,17 @@ class _Entry:
     is_stopped: bool = False
     identity: str = field(default_factory=lambda: uuid.uuid4().hex)
 
+    def is_same_as(self, timer: NewTimer) -> bool:
+        """Whether replacing it by `timer` would change nothing."""
+        is_in_force = self.timer.state in ("waiting", "running", "done") and not self.is_stopped
+        return is_in_force and (self.timer.due, self.payload_text) == (timer.time, timer.payload_text)
+
 
 class FakeCluster:
     """Inside `with`, all Timers and Workers of this process use it instead of nodes. Nothing runs until `advance` is called.
 
-    It runs the jobs that `workers` declare, and only keeps the timers of others. `outbox` is a connection or an Engine, on which it
-    reads the rows that are written from now on; it changes none.
+    It runs the jobs that `workers` declare, and only keeps the timers of others. `outbox` is a connection or an Engine, on which
+    `advance` and `timers` read the rows that are written from now on. They see the uncommitted rows of that connection, and change none.
     """
 
     active: ClassVar[FakeCluster | None] = None
@@ -156,11 +161,18 @@ class FakeCluster:
                 self._apply(row["job"], timer.key if row["op"] == "cancel" else timer)
 
     def _change(self, job: str, change: NewTimer | str) -> Object:
-        self._drain()
+        if isinstance(change, NewTimer):
+            check_limits(change.key, change.payload_text)
         return self._apply(job, change)
+
+    def _get(self, job: str, key: str) -> Timer | None:
+        entry = self._entries.get((job, key))
+        return entry.timer if entry else None
 
     def _apply(self, job: str, change: NewTimer | str) -> Object:
         """Sets a timer, or cancels a key, and answers as a node does."""
+        if job in self._jobs and self._jobs[job][1].get("timers") is None:
+            raise Refused(f"{job} does not accept timers; declare it with timers={{}}", 409, "job-without-timers")
         with self._lock:
             key, now = change if isinstance(change, str) else change.key, self._now()
             entry = self._entries.get((job, key))
@@ -170,7 +182,7 @@ class FakeCluster:
                 if entry.timer.state in ("waiting", "failed"):
                     entry.timer, entry.at = replace(entry.timer, state="cancelled"), now
                 result = "started" if entry.timer.attempts else "cancelled"
-            elif entry and not change.replace:
+            elif entry and (not change.replace or entry.is_same_as(change)):
                 result = "kept"
             else:
                 due = change.time or _moment(now + change.delay_ms / 1000)
@@ -203,7 +215,7 @@ class FakeCluster:
             entry.retries += 1
         state = "cancelled" if entry.is_stopped and state != "done" else state
         reason = f"{type(failure).__name__}: {failure}" if failure else None
-        entry.timer = replace(timer, state=state, results=run.results, reason=reason)
+        entry.timer = replace(timer, state=state, results=run.results, results_incomplete=run._is_already_done, reason=reason)
         entry.at = self._now() + delay
         return failure
 

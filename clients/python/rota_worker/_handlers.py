@@ -75,7 +75,13 @@ class Handlers:
 
     def call(self, name: str, run: Run, loop: asyncio.AbstractEventLoop | None = None) -> None:
         """Returns only when the handler's work is done. An awaitable runs on `loop`, or else on the library's own."""
-        with contextlib.suppress(AlreadyDone), contextlib.ExitStack() as stack:
+        try:
+            self._call(name, run, loop)
+        except AlreadyDone:
+            run._is_already_done = True
+
+    def _call(self, name: str, run: Run, loop: asyncio.AbstractEventLoop | None) -> None:
+        with contextlib.ExitStack() as stack:
             stack.callback(current_run.reset, current_run.set(run))
             for hook in self.hooks:
                 stack.enter_context(hook(run))

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 
 from ._database import Database
-from ._timer_values import NewTimer, Origin, When
+from ._timer_values import NewTimer, Origin, When, check_limits
 from ._values import time_text
 
 TABLE = "rota_outbox"
@@ -45,9 +45,5 @@ class Outbox:
         self._insert(str(key), {"op": "cancel"})
 
     def _insert(self, key: str, row: dict[str, object]) -> None:
-        # Rota would refuse the row too, but only after the commit.
-        if not 0 < len(key.encode(errors="replace")) <= 200 or re.search(r"[\x00-\x1f\x7f-\x9f]|^\.\.?$", key):
-            raise ValueError(f"{key[:40]!r} is no key of a timer; write 1 to 200 bytes without control characters")
-        if len(str(row.get("payload")).encode()) > 65_536:
-            raise ValueError(f"the payload of the timer {key} has over 64 KiB; store the data, and pass its id")
+        check_limits(key, row.get("payload"))
         self._database.insert(self._table, {"job": self._job, "timer_key": key} | row)

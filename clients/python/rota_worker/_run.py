@@ -97,6 +97,7 @@ class Run:
         self._is_dropping = False
         self._has_begun = False
         self._has_recorded = False
+        self._is_already_done = False
         self._is_disowned = False
         # Whether the worker's stop has cancelled the handler, rather than a node or the end of the lease.
         self._is_stopped = False
@@ -141,7 +142,10 @@ class Run:
         self._log(f"::progress {min(100, max(0, int(percent)))} {one_line(text)}")
 
     def set(self, name: str, value: object) -> None:
-        """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each. A dict or a list is written as JSON."""
+        """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each, and a timer keeps 4 KiB.
+
+        A dict or a list is written as JSON.
+        """
         if isinstance(value, (dict, list)):
             value = json.dumps(value, separators=(",", ":"), default=str)
         with self._lock:
@@ -152,6 +156,7 @@ class Run:
         """Records this work in the table rota_guard, as the first statement of the transaction that does it.
 
         If an earlier attempt has committed, this raises AlreadyDone, which rolls the transaction back and makes the run succeed.
+        Catch it outside the transaction to go on, for example to set the results.
         `connection` is as for `Timers.within`. Raises RuntimeError outside a transaction, where the record would be committed alone.
         """
         if "guard" not in self._offer:

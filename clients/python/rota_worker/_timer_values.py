@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import enum
+import re
 import uuid
 import warnings
 from dataclasses import dataclass, field
@@ -42,6 +43,14 @@ class NewTimer:
             raise ValueError(f"a delay of {when} seconds looks like a date; give a datetime with a zone, or a timedelta")
         else:
             self.delay_ms = max(0, milliseconds(when))
+
+
+def check_limits(key: str, payload_text: object) -> None:
+    """Raises ValueError for what a node would refuse, where no node is asked."""
+    if not 0 < len(key.encode(errors="replace")) <= 200 or re.search(r"[\x00-\x1f\x7f-\x9f]|^\.\.?$", key):
+        raise ValueError(f"{key[:40]!r} is no key of a timer; write 1 to 200 bytes without control characters")
+    if len(str(payload_text).encode()) > 65_536:
+        raise ValueError(f"the payload of the timer {key} has over 64 KiB; store the data, and pass its id")
 
 
 @dataclass(frozen=True)
@@ -121,7 +130,7 @@ class Timer:
     reason: str | None = None
     progress: tuple[int, str] | None = None
     results: dict[str, str] = field(default_factory=dict)
-    # Whether results are missing, because a timer keeps only 4 KiB of them.
+    # Whether results may be missing: they exceed 4 KiB, or the handler has ended with AlreadyDone.
     results_incomplete: bool = False
 
     @property

@@ -144,7 +144,7 @@ class Timers:
 
     def _read(self, key: str, fetch: Callable[[str], Object]) -> Timer | None:
         if fake := FakeCluster.active:
-            return next((timer for timer in fake.timers(self._job) if timer.key == key), None)
+            return fake._get(self._job, key)
         self._nodes.check()
         try:
             return Timer._of(fetch(f"{self._path}/{urllib.parse.quote(key, safe='')}"))

@@ -362,6 +362,8 @@ class WorkLoop:
         try:
             self._handlers.call(run._offer["handler"], run, self.loop)
             end = end_after(None, run._is_stopped)
+            if run._is_already_done:
+                end["already_done"] = True
         except BaseException as error:
             is_before_cancel = not run.cancelled.is_set()
             if not isinstance(error, (Cancelled, Skip, Failed, Later)):

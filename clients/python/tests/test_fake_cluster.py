@@ -54,6 +54,14 @@ class StandIn(unittest.TestCase):
         self.assertEqual([result.value for result in results], "set existed set in-time too-late unknown existed unknown".split())
         self.assertRaisesRegex(TypeError, "neither true nor false", bool, self.timers.try_cancel("ran"))
 
+    def test_refuses_what_a_node_refuses(self) -> None:
+        self.assertRaisesRegex(ValueError, "no key", self.timers.add, key="two\nlines")
+        self.assertRaisesRegex(ValueError, "64 KiB", self.timers.add, "x" * 70_000)
+        self.worker.on("load", manual=True)(print)
+        self.rota.__exit__()
+        with FakeCluster(self.worker):
+            self.assertRaisesRegex(Refused, "does not accept timers", Timers("load").add)
+
     def test_raises_a_failure_and_counts_only_that_as_a_retry(self) -> None:
         self.errors = [Later(600), KeyError("first"), KeyError("second")]
         key = self.timers.add().key

@@ -22,7 +22,7 @@ from shop import Shop
 from shop_database import KINDS, ShopDatabase, connect, execute, shop_database
 
 sys.path.insert(0, str(ROOT / "clients/python"))
-from rota_worker import AlreadyDone, Later, NewTimer, Run, TimerResult, Timers, Worker  # noqa: E402
+from rota_worker import AlreadyDone, FakeCluster, Later, NewTimer, Run, TimerResult, Timers, Worker  # noqa: E402
 from shop_application import TABLES, rolls_back  # noqa: E402
 
 ODD_TEXT = "订单 😀 '; -- \\ %s ? :name"
@@ -65,10 +65,12 @@ def check_transactions(database: ShopDatabase, shop: Shop, cluster: Cluster) -> 
 def check_refusals(database: ShopDatabase, shop: Shop, cluster: Cluster) -> None:
     rows = [("shop/call", "k", "set", "{broken"), ("shop/call", "k", "replace", "2"), ("shop/call", "K", "set", "3")]
     rows += [("shop/undeclared", "early", "set", "4"), ("bank/call", "foreign", "set", "5")]
+    # These must be tried again together, or the timer would start between them.
+    rows += [("shop/undeclared", "undone", "set", "6"), ("shop/undeclared", "undone", "cancel", "7")]
     database.query("INSERT INTO rota_outbox (job, timer_key, op, payload) VALUES " + ", ".join(map(repr, rows)))
     eventually(lambda: "The column payload must hold JSON" in trouble_of(cluster, "shop/outbox"), what="the refused row is listed")
     left = database.query("SELECT payload, error FROM rota_outbox ORDER BY id")
-    assert [(payload, bool(error)) for payload, error in left] == [("{broken", True), ("2", False), ("4", True), ("5", True)]
+    assert [(payload, bool(error)) for payload, error in left] == [("{broken", True), ("2", False), *((number, True) for number in "4567")]
     assert [key for _, key, _ in shop.calls[5:]] == ["K"]
 
     cluster.add({"shop/undeclared": shop.job})
@@ -107,12 +109,24 @@ def check_once(database: ShopDatabase) -> None:
     assert database.query("SELECT instant FROM rota_guard ORDER BY 1") == [("a",), ("b",)]
 
 
+def check_stand_in(database: ShopDatabase) -> None:
+    with contextlib.closing(connect(database.url)) as own, FakeCluster(outbox=own) as rota:
+        Timers("mail").within(own).add(key="rolled-back")
+        assert Timers("mail").get("rolled-back") is None
+        own.rollback()
+        assert not rota.timers()
+        database.query("INSERT INTO rota_outbox (job, timer_key) VALUES ('mail', 'committed')")
+        assert [timer.key for timer in rota.timers()] == ["committed"]
+    database.query("DELETE FROM rota_outbox")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_rows_become_timers(kind: str) -> None:
     shop = Shop()
     with Cluster() as cluster, shop_database(kind) as database:
         cluster.add({"shop/call": shop.job, "bank/call": shop.job})
+        check_stand_in(database)
         database.drain(cluster)
         check_transactions(database, shop, cluster)
         check_refusals(database, shop, cluster)
@@ -138,7 +152,7 @@ def test_an_outbox_that_is_not_drained_is_listed() -> None:
 
 
 def test_a_timer_hands_work_over_and_its_result_back() -> None:
-    with Cluster() as cluster:
+    with Cluster() as cluster, shop_database("sqlite") as database:
         url, token = cluster.url_of("n1"), cluster.worker_token("shop")
         worker, timers = Worker("shop", url=url, token=token), Timers("export", url, token)
         seen: list[tuple[int, bool]] = []
@@ -156,8 +170,20 @@ def test_a_timer_hands_work_over_and_its_result_back() -> None:
             eventually(lambda: (timer := timers.get("k")) and timer.progress == (40, "pages"), what="the app's token reads the progress")
             run.set("rows", 12)
 
+        @worker.on("charge", timers={}, retries={"limit": 1, "backoff": "100ms", "backoff_limit": "1h"})
+        def charge(run: Run) -> None:
+            # If these counted, the backoff would be an hour.
+            if run.attempt <= 16:
+                raise Later(0)
+            with contextlib.closing(connect(database.url)) as connection, connection:
+                run.once(connection)
+            raise ConnectionError("the reply to the commit was lost")
+
         with worker:
             eventually(lambda: list(cluster.all("jobs")))
+            charges = Timers("charge", url, token)
+            charged = charges.wait(charges.add().key, 120)
+            assert (charged.state, charged.attempts, charged.results_incomplete) == ("done", 18, True)
             assert [timers.add(1, key="k").result for _ in range(2)] == [TimerResult.SET, TimerResult.EXISTED]
             timer = timers.wait("k", 120)
             assert (timer.state, timer.results) == ("done", {"rows": "12"})

@@ -72,7 +72,8 @@ SETTINGS = "ROTA_TOKEN=$token ROTA_URL=http://$node"
 def check_timers(reader: GuideReader, server: WebServer) -> None:
     reader.expect(f"curl -sS -X POST http://127.0.0.1:{server.port}/orders/4713", "Bad Request (400)")
     reader.expect(f"{SETTINGS} {sys.executable} -m shop.refused_timer", "setting timer 1 of no-such-job has failed", "told of Refused")
-    keys = reader.expect("rota timer list cancel-order", "4714", "4715").split()
+    reader.expect("rota timer list cancel-order", "4715")
+    keys = reader.expect("rota timer list cancel-order", "4714").split()
     assert "4713" not in keys, "a transaction that was rolled back sets no timer"
 
 

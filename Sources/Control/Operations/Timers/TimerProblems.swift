@@ -53,7 +53,10 @@ package final class TimerProblems: Catalogue {
     package let noSuchTimer = ProblemType<String, String>(
         "no-such-timer",
         .notFound,
-        "{job} has no timer {key}. It was never set, or has finished and been deleted.",
+        """
+        {job} has no timer {key}. It was never set, or has finished and been deleted, or is still \
+        in an outbox.
+        """,
         hint: "rota timer list {job}"
     )
     package let timerStarted = ProblemType<String, RunID>(
@@ -178,6 +181,11 @@ package final class TimerProblems: Catalogue {
         "outbox-column-invalid",
         .fieldInvalid,
         "The column {column} must hold {expected}."
+    )
+    package let outboxOutsideApp = ProblemType<String, String>(
+        "outbox-outside-app",
+        .notAllowed,
+        "By its job's name, this outbox belongs to the app {app}, which has no job {job}."
     )
     package let outboxRowKept = Sentence<String, String, String>(
         "outbox-row-kept",

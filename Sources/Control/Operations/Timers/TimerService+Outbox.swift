@@ -7,8 +7,9 @@ internal import Sealing
 package import Vocabulary
 
 extension TimerService {
-    /// The most rows of one key in a batch. A timer remembers 32 requests, and must recognize all
-    /// of these if the batch is sent again.
+    /// The most rows of one key in a batch.
+    ///
+    /// A timer remembers 32 requests, and must recognize all of these if the batch is sent again.
     private static let rowsPerKey = 16
 
     /// Applies `rows` with the rights of the job `outbox`, and returns a result for each.
@@ -19,10 +20,23 @@ extension TimerService {
     /// - Complexity: One commit for each job that the rows name.
     package func apply(_ rows: [OutboxRow], from outbox: ObjectKey) async -> [OutboxRow.Result] {
         var caller = Caller(onBehalfOf: outbox.name, in: outbox.tenant, via: "outbox")
-        caller.app = outbox.name.firstIndex(of: "/").map { String(outbox.name[..<$0]) }
+        caller.app = outbox.name.lastIndex(of: "/").map { String(outbox.name[..<$0]) }
         let batch = rows.indices.prefix(OutboxRow.batchLimit)
+        // During a deploy, rows may name one job by its former and its current name.
+        var names: [String: String] = [:]
+        for name in Set(batch.map { rows[$0][.job] ?? "" }) {
+            let key = caller.job(name)
+            var record = await ifSuccessful {
+                try await accessibleJob(key, as: caller, fromReplica: true)
+            }
+            if record == nil {
+                record = await ifSuccessful { try await accessibleJob(key, as: caller) }
+            }
+            names[name] = record?.key.name ?? name
+        }
         return await withTaskGroup(of: [Int: OutboxRow.Result].self) { [caller] group in
-            for (job, own) in Dictionary(grouping: batch, by: { rows[$0][.job] ?? "" }) {
+            for (job, own) in Dictionary(grouping: batch, by: { names[rows[$0][.job] ?? ""] ?? "" })
+            {
                 group.addTask { await apply(own, of: rows, to: job, as: caller) }
             }
             var results = [OutboxRow.Result](repeating: .waiting, count: rows.count)
@@ -59,7 +73,11 @@ extension TimerService {
                 results[index] = OutboxRow.Result(response, of: caller.job(job))
             }
         } catch {
-            for index in indices { results[index] = OutboxRow.Result(error) }
+            // The usual message speaks of a token.
+            let isForeign = error.reason.code == Problems.timers.timersOutsideApp.code
+            let problem =
+                isForeign ? Problems.timers.outboxOutsideApp(caller.app ?? "", job) : error
+            for index in indices { results[index] = OutboxRow.Result(problem) }
         }
         return results
     }
@@ -106,11 +124,12 @@ extension OutboxRow {
         var request = TimerRequest()
         request.at = try required(.due, timeForm, Self.time) + (delay ?? .zero)
         request.existing = operation == .replace ? OpenEnum(.replace) : nil
-        request.payload = try optional(.payload, "JSON of at most 64 KiB") { text in
+        let isLarge = self[.payload].map { $0.utf8.count > TimerData.byteLimit } == true
+        request.payload = try optional(.payload, isLarge ? "at most 64 KiB" : "JSON") { text in
             JSON.portable(text).map { $0 == .null ? $0 : .verbatim(text) }
         }
         request.parameters = try optional(.parameters, "a JSON object") {
-            JSON.parseIfValid(Array($0.utf8))
+            JSON.parseIfValid(Array($0.utf8))?.object.map(Value.object)
         }
         var context = context
         context.link = self[.traceparent].flatMap(TraceContext.init(traceparent:))

@@ -165,7 +165,7 @@ package struct TimerService: OperationService {
     ///
     /// An app's token covers the app's jobs, and its worker token the jobs that the app executes.
     /// For other names, the error does not reveal whether the job exists.
-    private func accessibleJob(
+    func accessibleJob(
         _ key: ObjectKey,
         as caller: Caller?,
         fromReplica: Bool = false
@@ -186,7 +186,11 @@ package struct TimerService: OperationService {
         }
         do throws(Problem) {
             let record = try await read()
-            if try timerBatcher.job(of: record).spec.task.app == app { return record }
+            // An outbox knows its app from its job's name, which has no capitals.
+            let owner = try timerBatcher.job(of: record).spec.task.app
+            if owner == app || caller.role != .worker && owner?.lowercased() == app {
+                return record
+            }
         } catch  where error.kind == .notFound {}
         throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
     }

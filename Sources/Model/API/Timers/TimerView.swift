@@ -109,7 +109,7 @@ package struct TimerView: PayloadStruct {
         .defaulted(
             "results_incomplete",
             \.hasIncompleteResults,
-            "Whether results are missing, because a timer keeps only 4 KiB of them."
+            "Whether results may be missing: they exceed 4 KiB, or an earlier attempt did the work."
         ),
         .always(
             "verdict",

@@ -188,6 +188,7 @@ package struct ReportRequest: PayloadStruct {
         package var isPayloadUnreadable = false
         package var isBeforeCancel = false
         package var isPostponed = false
+        package var isAlreadyDone = false
         package var text = ""
         package var offset = 0
 
@@ -216,6 +217,12 @@ package struct ReportRequest: PayloadStruct {
                 "payload_unreadable",
                 \.isPayloadUnreadable,
                 "With a `retry_ms` of -1: whether this build cannot read the payload.",
+                as: true
+            ),
+            .defaulted(
+                "already_done",
+                \.isAlreadyDone,
+                "With `succeeded`: the handler has ended on finding its row in `rota_guard`.",
                 as: true
             ),
             .defaulted(

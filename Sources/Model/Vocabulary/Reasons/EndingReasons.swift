@@ -139,6 +139,10 @@ package final class EndingReasons: Catalogue {
         "done-by-lost-run",
         "not repeated, because run {run} has done the work"
     )
+    package let committedEarlier = PlainSentence(
+        "committed-earlier",
+        "an earlier attempt has committed the work, and its results may be missing"
+    )
     package let sessionClosed = Sentence<NodeName>(
         "session-closed",
         "node {node} ended its session"

@@ -92,7 +92,7 @@ package struct TimerAttempt: Equatable, Sendable {
     package var outageGrace = Duration.zero
     /// What the task has set with `::set`; kept only until the next attempt begins.
     package var results: [String: String] = [:]
-    /// Whether the task has set further results, which were too large to keep.
+    /// Whether results were too large to keep, or an earlier attempt has done the work.
     package var hasIncompleteResults = false
 
     package init(run: RunID, of job: ObjectKey) {

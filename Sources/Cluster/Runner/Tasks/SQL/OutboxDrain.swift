@@ -22,8 +22,8 @@ struct OutboxDrain {
     private var limit = OutboxRow.batchLimit
     private var applied = 0
     private var notes = 0
-    private var refusedCount = 0
-    private var firstRefusal: String?
+    /// The reason for each row that this run has left in the table.
+    private var refusals: [Int64: String] = [:]
 
     init(_ table: String, on connection: Connection, hooks: SQLProcess.Hooks) {
         (self.table, self.connection, self.hooks) = (table, connection, hooks)
@@ -38,34 +38,50 @@ struct OutboxDrain {
             // This makes changes go by the key. A scan would wait for every uncommitted row.
             try run("SET SESSION sql_safe_updates = 1")
         }
-        // Refused rows take turns with new ones, so that many of them delay nothing.
-        var retriedThrough: Int64? = -.max
-        var refusedNow: Set<Int64> = []
+        // Refused rows are read again with those behind them. They take turns with new rows, so
+        // that many of them delay nothing.
+        var retried = try refusedRange()
         repeat {
-            if let last = retriedThrough {
-                let rows = try read(where: "error IS NOT NULL AND id > \(last)")
-                    .filter { !refusedNow.contains($0.id) }
-                retriedThrough = rows.last?.id
-                try send(rows)
+            if let range = retried {
+                let rows = try read(
+                    where: "id BETWEEN \(range.lowerBound) AND \(range.upperBound)",
+                    notBehind: "r.id < \(range.lowerBound)"
+                )
+                let next = try send(rows) ?? range.upperBound + 1
+                retried = next <= range.upperBound ? next...range.upperBound : nil
             }
-            let rows = try read(where: "error IS NULL")
-            let refused = try send(rows)
-            if retriedThrough != nil { refusedNow.formUnion(refused) }
-            if rows.isEmpty, retriedThrough == nil {
+            let rows = try read(
+                where: "error IS NULL",
+                notBehind: "r.error IS NOT NULL AND r.id < o.id"
+            )
+            try send(rows)
+            if rows.isEmpty, retried == nil {
                 let left = SystemClock.monotonic.duration(to: deadline)
                 DetachedThread.sleep(for: min(Self.pollInterval, left))
             }
-        } while SystemClock.monotonic < deadline || retriedThrough != nil
+        } while SystemClock.monotonic < deadline || retried != nil
         if applied > 0 { hooks.addNote("rows applied: \(applied)") }
-        guard let firstRefusal else { return }
-        let summary = "refused rows in \(table): \(refusedCount); \(firstRefusal)"
+        guard let first = refusals.min(by: { $0.key < $1.key }) else { return }
+        let summary =
+            "refused rows in \(table): \(refusals.count); row \(first.key): \(first.value)"
         // `rota status` shows the last line of the log.
         hooks.addNote(summary)
         throw SQLFailure(summary)
     }
 
-    /// The first rows that meet `condition`, except those behind a refused row of their key.
-    private mutating func read(where condition: String) throws -> [(id: Int64, row: OutboxRow)] {
+    /// The ids from the first to the last refused row.
+    private func refusedRange() throws -> ClosedRange<Int64>? {
+        let statement = try run("SELECT MIN(id), MAX(id) FROM \(table) WHERE error IS NOT NULL")
+        guard try statement.advance() else { return nil }
+        let ids = try statement.cells().compactMap { $0.outboxText.flatMap { Int64($0) } }
+        return ids.count == 2 && ids[0] <= ids[1] && ids[1] < .max ? ids[0]...ids[1] : nil
+    }
+
+    /// The first rows that meet `condition`, except where a row `r` of their key meets `earlier`.
+    private mutating func read(
+        where condition: String,
+        notBehind earlier: String
+    ) throws -> [(id: Int64, row: OutboxRow)] {
         // A driver may hold the whole result in memory. Text that is cut here is too long anyway.
         let columns = OutboxRow.Column.allCases.map {
             [.payload, .parameters].contains($0)
@@ -74,8 +90,8 @@ struct OutboxDrain {
         let statement = try run(
             """
             SELECT \(columns.joined(separator: ", ")) FROM \(table) o WHERE \(condition) \
-            AND NOT EXISTS (SELECT 1 FROM \(table) r WHERE r.error IS NOT NULL AND r.job = o.job \
-            AND r.timer_key = o.timer_key AND r.id < o.id) ORDER BY id LIMIT \(limit)
+            AND NOT EXISTS (SELECT 1 FROM \(table) r WHERE \(earlier) AND r.job = o.job \
+            AND r.timer_key = o.timer_key) ORDER BY id LIMIT \(limit)
             """
         )
         var rows: [(id: Int64, row: OutboxRow)] = []
@@ -93,21 +109,24 @@ struct OutboxDrain {
         return rows
     }
 
-    /// Applies `rows` and updates the table; returns the ids of those that were refused.
+    /// Applies `rows` and updates the table; returns the id at which to read on, if any.
     @discardableResult
-    private mutating func send(_ rows: [(id: Int64, row: OutboxRow)]) throws -> [Int64] {
-        guard !rows.isEmpty else { return [] }
-        var (done, refused) = ([Int64](), [Int64]())
+    private mutating func send(_ rows: [(id: Int64, row: OutboxRow)]) throws -> Int64? {
+        guard let last = rows.last?.id else { return nil }
+        var (done, next) = ([Int64](), Int64?.none)
+        var refusedKeys: Set<[String?]> = []
         var newErrors: [String: [Int64]] = [:]
         for ((id, row), result) in zip(rows, try hooks.apply(rows.map(\.row))) {
             switch result {
-            case .waiting: break
+            case .waiting where refusedKeys.contains([row[.job], row[.key]]): break
+            case .waiting: next = next ?? id
             case .applied(let note):
                 done.append(id)
+                refusals[id] = nil
                 if let note { addNote("row \(id): \(note)") }
             case .refused(let reason):
-                refused.append(id)
-                firstRefusal = firstRefusal ?? "row \(id): \(reason)"
+                refusedKeys.insert([row[.job], row[.key]])
+                refusals[id] = reason
                 addNote("row \(id) is refused: \(reason)")
                 if row[.error] != reason { newErrors[reason, default: []].append(id) }
             }
@@ -126,8 +145,7 @@ struct OutboxDrain {
             )
         }
         applied += done.count
-        refusedCount += refused.count
-        return refused
+        return next ?? min(last, .max - 1) + 1
     }
 
     @discardableResult

@@ -57,6 +57,11 @@ record End(Wire.State state, String why, Throwable error) {
                 : null;
     }
 
+    /** A success has a reason only if {@link AlreadyDone} has ended the handler. */
+    boolean isAlreadyDone() {
+        return state == Wire.State.succeeded && !why.isEmpty();
+    }
+
     boolean isPostponed() {
         return state == Wire.State.failed && error instanceof Later;
     }
@@ -92,8 +97,7 @@ record End(Wire.State state, String why, Throwable error) {
     private static End by(Throwable error, Run run) {
         boolean isByStop = run.cancellation.isByStop();
         if (error instanceof AlreadyDone) {
-            run.log(error.getMessage());
-            return new End(Wire.State.succeeded, "", null);
+            return new End(Wire.State.succeeded, error.getMessage(), null);
         } else if (error instanceof Later && !isByStop) {
             return new End(Wire.State.failed, error.getMessage(), error);
         } else if (error instanceof Skip && !isByStop) {

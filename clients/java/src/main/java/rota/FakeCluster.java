@@ -225,6 +225,10 @@ public final class FakeCluster implements AutoCloseable {
 
     private Wire.TimerResult change(
             String job, String key, String operation, Instant due, String payload) {
+        if (specs.containsKey(job) && specs.get(job).get("timers") == null) {
+            throw new Refused(409, job + " does not accept timers; declare it with timers = true");
+        }
+        Outbox.checkLimits(key, payload);
         FakeTimer timer = timers.get(List.of(job, key));
         boolean isNew = timer == null || operation.equals("replace");
         if (isNew) {

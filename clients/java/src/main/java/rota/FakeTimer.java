@@ -25,6 +25,7 @@ final class FakeTimer {
     private final String identity = UUID.randomUUID().toString();
     private volatile String state = "waiting";
     private volatile boolean isStopped;
+    private boolean isAlreadyDone;
     private int attempts;
     private int retries;
     private String reason;
@@ -53,7 +54,7 @@ final class FakeTimer {
 
     Timer view() {
         return new Timer(job, key, state, due, Optional.ofNullable(payload), attempts,
-                Optional.ofNullable(reason), Optional.empty(), results, false);
+                Optional.ofNullable(reason), Optional.empty(), results, isAlreadyDone);
     }
 
     boolean isWaiting() {
@@ -104,6 +105,7 @@ final class FakeTimer {
         retries += hasFailed ? 1 : 0;
         reason = hasFailed ? end.why() : null;
         results = run.results();
+        isAlreadyDone = end.isAlreadyDone();
         return hasFailed ? end.error() : null;
     }
 

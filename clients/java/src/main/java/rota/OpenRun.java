@@ -69,7 +69,8 @@ final class OpenRun {
         End told = end != null && isAll ? end : new End(going, "", null);
         Wire.Item item = new Wire.Item(run.id(), run.fence(), told.state(), piece.offset(),
                 piece.text(), told.why(), told.retryMillis(), told.isPayloadUnreadable(),
-                told.state() == Wire.State.failed && graceEnd == null, told.isPostponed());
+                told.state() == Wire.State.failed && graceEnd == null, told.isPostponed(),
+                told.isAlreadyDone());
         return new Told(this, item, piece, isAll);
     }
 

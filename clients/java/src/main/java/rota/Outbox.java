@@ -43,10 +43,6 @@ public final class Outbox {
      */
     public String add(NewTimer timer) {
         String payload = timers.payloadText(timer);
-        if (payload != null && payload.getBytes(StandardCharsets.UTF_8).length > 65_536) {
-            throw new IllegalArgumentException("the payload of the timer " + timer.key
-                    + " has over 64 KiB; store the data, and pass its id");
-        }
         Map<String, Object> row = new HashMap<>();
         row.put("payload", payload);
         row.put("due", timer.time == null ? null : timer.time.toString());
@@ -85,13 +81,20 @@ public final class Outbox {
         return table;
     }
 
-    private void insert(String operation, String key, Map<String, Object> row) {
-        // Rota would refuse the row too, but only after the commit.
+    /** Throws for what a node would refuse, where no node is asked. */
+    static void checkLimits(String key, String payload) {
         if (key == null || key.matches("\\.{0,2}") || key.chars().anyMatch(Character::isISOControl)
                 || key.getBytes(StandardCharsets.UTF_8).length > 200) {
             throw new IllegalArgumentException(
                     "a timer's key must have 1 to 200 bytes, without control characters");
+        } else if (payload != null && payload.getBytes(StandardCharsets.UTF_8).length > 65_536) {
+            throw new IllegalArgumentException("the payload of the timer " + key
+                    + " has over 64 KiB; store the data, and pass its id");
         }
+    }
+
+    private void insert(String operation, String key, Map<String, Object> row) {
+        checkLimits(key, (String) row.get("payload"));
         row.putAll(Map.of("job", timers.job(), "timer_key", key, "op", operation));
         try {
             Rows.insert(connection, table, row);

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param reason why it has failed, or is being retried
  * @param progress what its running handler has last reported
  * @param results what its last attempt has given to {@link Run#set}, once that has ended
- * @param resultsIncomplete whether results are missing, because a timer keeps only 4 KiB of them
+ * @param resultsIncomplete whether results may be missing: they exceed 4 KiB, or the handler has
+ *     ended with {@link AlreadyDone}
  */
 public record Timer(
         String job, String key, String state, Instant due, Optional<String> payloadText,

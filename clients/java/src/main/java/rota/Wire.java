@@ -29,7 +29,8 @@ final class Wire {
 
     record Item(
             String run, long fence, State state, long at, String text, String why, Long retry_ms,
-            boolean payload_unreadable, boolean before_cancel, boolean postponed) {}
+            boolean payload_unreadable, boolean before_cancel, boolean postponed,
+            boolean already_done) {}
 
     record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
 
