@@ -184,3 +184,5 @@ bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/t
 bench-throughput: packages ; ./Benchmarks/timers/prepare && ./testnet/trials/run throughput $(OPTIONS)
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race
+# An outbox on PostgreSQL, MariaDB and SQLite: the delay until a handler, rows a second, and idle queries.
+bench-outbox: release ; ./testnet/packages @e2e && ./testnet/python trials testnet/trials/outbox_figures.py

@@ -69,7 +69,7 @@ import Vocabulary
         #expect(
             call.headers.map { "\($0.name): \($0.value)" } == [
                 "X-Mine: 1", "User-Agent: rota/\(rotaVersion)",
-                "traceparent: \(order.grant.trace.traceparent)",
+                "traceparent: \(order.grant.trace.traceparent)", "Rota-Attempt: 2",
                 "Idempotency-Key: 00112233445566778899aabbccddeeff/2027-01-15T08:00:00Z",
                 "Rota-Fence: 41", "Rota-Run-ID: \(order.grant.run)",
             ]

@@ -217,8 +217,8 @@ import Vocabulary
     @Test func `to the process of a statement has every field`() throws {
         let line = #"""
             {"connection":"c","guard":{"fence":41,"instant":"i","job":"J","run":"R"},\#
-            "parameters":["a",null],"password":"p","row_limit":7,"skips_without_rows":true,\#
-            "statement":"s","table":true,"transaction":false}
+            "outbox":"o","parameters":["a",null],"password":"p","row_limit":7,\#
+            "skips_without_rows":true,"statement":"s","table":true,"transaction":false,"until":9}
             """#
         let request = SQLRequest(try parsed(line))
         #expect(text(JSON.bytes(request.value)) == line)

@@ -202,8 +202,9 @@ import Vocabulary
         task.skipsWithoutRows = true
         task.isTransaction = false
         task.rowLimit = 7
+        task.outbox = "rota_outbox"
         // A field that is added to the task has to be set above, and to travel.
-        #expect(Mirror(reflecting: task).children.count == 8)
+        #expect(Mirror(reflecting: task).children.count == 9)
         let order = RunOrder.sql(task)
         let values = TaskVariables.values(for: order, secrets: [:])
         var request = try SQLRequest(task, for: order, values: values, rule: HostRule())

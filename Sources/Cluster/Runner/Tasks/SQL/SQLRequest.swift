@@ -45,7 +45,8 @@ struct SQLRequest: Equatable, Sendable {
         guardRow = spec.once ? GuardRow(order) : nil
         guard spec.outbox != nil else { return }
         let lateness = max(.zero, order.grant.key.scheduledTime.duration(to: SystemClock.wall))
-        drainsUntil = SystemClock.monotonic + (SQLTask.outboxPeriod - lateness - .milliseconds(100))
+        let end = SystemClock.monotonic + (SQLTask.outboxPeriod - lateness - .milliseconds(100))
+        drainsUntil = MonotonicInstant(sinceBoot: .milliseconds(end.sinceBoot.milliseconds))
     }
 
     /// Decodes ``value`` without validation, since both ends are the same program.
