@@ -123,6 +123,8 @@ soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 soak-chains: packages ; ./testnet/trials/run chains_soak
 # Ten minutes of sets, replacements and cancels of timers on each store, with kills and partitions.
 soak-timers: packages ; export ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} && $(FULL) timer_is_lost
+# A shop with 10,000 orders on PostgreSQL and on MariaDB, whose parts are killed at random.
+soak-outbox: packages ; $(FULL) shop_whose_parts
 # A hundred kills of the runner under a worker's job that forbids overlap.
 soak-overlap: packages ; $(FULL) runner_kills
 # Two thousand retries with back-offs of milliseconds, on a busy machine.
@@ -185,4 +187,4 @@ bench-throughput: packages ; ./Benchmarks/timers/prepare && ./testnet/trials/run
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race
 # An outbox on PostgreSQL, MariaDB and SQLite: the delay until a handler, rows a second, and idle queries.
-bench-outbox: release ; ./testnet/packages @e2e && ./testnet/python trials testnet/trials/outbox_figures.py
+bench-outbox: packages ; ./testnet/trials/run outbox_figures

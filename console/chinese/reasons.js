@@ -227,7 +227,7 @@ export default {
   'unnamed-worker-silent': '其 Worker 已失联',
   'worker-silent': '其 Worker {worker} 已失联',
   'worker-gave-up': '其 Worker {worker} 已放弃此次运行',
-  postponed: '其处理函数要求在 {delay} 后再次运行',
+  postponed: '其处理函数要求在 {delay:length}后再次运行',
   'worker-stopped': '其 Worker {worker} 被要求停止，已交回此次运行',
   'approval-moved': '节点 {node} 已排空，改由另一个节点询问',
   'result-name-wrong': '已丢弃：返回值的名称最多 {limit} 个小写字母、数字、点、连字符和下划线',

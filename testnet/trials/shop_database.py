@@ -96,8 +96,10 @@ def shop_database(kind: str) -> Iterator[ShopDatabase]:
             database.start()
             if database.server:
                 # MariaDB cannot recover from a kill before it has once written its new files.
+                # It may miss a signal that comes before it has answered a query.
+                database.query("SELECT 1")
                 database.server.terminate()
-                database.server.wait()
+                database.server.wait(120)
                 database.start()
             schema = subprocess.check_output([PROGRAMS / "rota", "outbox", "schema", kind], env={}, text=True)
             for statement in schema.split(";")[:-1]:

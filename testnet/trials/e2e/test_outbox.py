@@ -22,7 +22,7 @@ from shop import Shop
 from shop_database import KINDS, ShopDatabase, connect, execute, shop_database
 
 sys.path.insert(0, str(ROOT / "clients/python"))
-from rota_worker import AlreadyDone, FakeCluster, Later, NewTimer, Run, TimerResult, Timers, Worker  # noqa: E402
+from rota_worker import AlreadyDone, FakeCluster, Jobs, Later, NewTimer, Run, TimerResult, Timers, Worker  # noqa: E402
 from shop_application import TABLES, rolls_back  # noqa: E402
 
 ODD_TEXT = "订单 😀 '; -- \\ %s ? :name"
@@ -179,8 +179,15 @@ def test_a_timer_hands_work_over_and_its_result_back() -> None:
                 run.once(connection)
             raise ConnectionError("the reply to the commit was lost")
 
+        @worker.on("report", manual=True, retries=1)
+        def report(run: Run) -> None:
+            if run.attempt < 3:
+                raise Later(0) if run.attempt == 1 else RuntimeError("the only failure")
+            run.set("last", run.is_last_attempt)
+
         with worker:
             eventually(lambda: list(cluster.all("jobs")))
+            assert Jobs(url, token).start("report").wait(120).results == {"last": "True"}, "a run is postponed like a timer"
             charges = Timers("charge", url, token)
             charged = charges.wait(charges.add().key, 120)
             assert (charged.state, charged.attempts, charged.results_incomplete) == ("done", 18, True)
