@@ -15,7 +15,7 @@ sys.path.insert(0, str(ROOT / "clients/python"))
 from rota_worker import NewTimer, Timers, Worker  # noqa: E402
 
 ROWS = 100_000
-IDLE_SECONDS = 30
+IDLE_SECONDS = 20
 
 
 def delays(cluster: Cluster, database: ShopDatabase) -> list[float]:

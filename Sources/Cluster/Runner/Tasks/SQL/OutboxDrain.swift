@@ -10,14 +10,17 @@ internal import Vocabulary
 /// rows are sent again, which changes nothing. No position is kept, so a late commit is not missed.
 struct OutboxDrain {
     /// The pause after finding no rows, which bounds both the delay and the load on the database.
-    private static let pollInterval = Duration.milliseconds(250)
+    private static let pollInterval = Duration.milliseconds(300)
     /// A batch ends at this size, so that it fits into a message and a commit.
     private static let batchBytes = 512 << 10
     private static let noteLimit = 100
+    /// PostgreSQL without statistics takes `error IS NULL` for rare, and sorts the whole table.
+    private static let isNew = "CASE WHEN error IS NULL THEN 1 ELSE 0 END > 0"
 
     private let table: String
     private let connection: Connection
     private let hooks: SQLProcess.Hooks
+    private let isMySQL: Bool
     /// How many rows are read at once; fewer while they are large.
     private var limit = OutboxRow.batchLimit
     private var applied = 0
@@ -27,6 +30,7 @@ struct OutboxDrain {
 
     init(_ table: String, on connection: Connection, hooks: SQLProcess.Hooks) {
         (self.table, self.connection, self.hooks) = (table, connection, hooks)
+        isMySQL = ["MariaDB", "MySQL"].contains(connection.product)
     }
 
     /// Drains until `deadline`, and tries each row that was refused earlier once more.
@@ -34,7 +38,7 @@ struct OutboxDrain {
     /// - Throws: If the database or the node fails, and at the end if rows stay refused.
     mutating func run(until deadline: MonotonicInstant) throws {
         try connection.commitEachStatement()
-        if ["MariaDB", "MySQL"].contains(connection.product) {
+        if isMySQL {
             // This makes changes go by the key. A scan would wait for every uncommitted row.
             try run("SET SESSION sql_safe_updates = 1")
         }
@@ -51,7 +55,7 @@ struct OutboxDrain {
                 retried = next <= range.upperBound ? next...range.upperBound : nil
             }
             let rows = try read(
-                where: "error IS NULL",
+                where: Self.isNew,
                 notBehind: "r.error IS NOT NULL AND r.id < o.id"
             )
             try send(rows)
@@ -87,10 +91,12 @@ struct OutboxDrain {
             [.payload, .parameters].contains($0)
                 ? "SUBSTR(\($0.rawValue), 1, \(Statement.valueLimit + 1))" : $0.rawValue
         }
+        // With the statistics of a shrinking table, MariaDB would scan it for each row.
+        let others = "\(table) r" + (isMySQL ? " FORCE INDEX (rota_outbox_refused)" : "")
         let statement = try run(
             """
             SELECT \(columns.joined(separator: ", ")) FROM \(table) o WHERE \(condition) \
-            AND NOT EXISTS (SELECT 1 FROM \(table) r WHERE \(earlier) AND r.job = o.job \
+            AND NOT EXISTS (SELECT 1 FROM \(others) WHERE \(earlier) AND r.job = o.job \
             AND r.timer_key = o.timer_key) ORDER BY id LIMIT \(limit)
             """
         )
