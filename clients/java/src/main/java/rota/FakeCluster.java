@@ -1,8 +1,5 @@
 package rota;
 
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -203,23 +200,16 @@ public final class FakeCluster implements AutoCloseable {
         if (outbox == null) {
             return;
         }
-        try (java.sql.Connection connection = outbox.getConnection();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT * FROM " + table + " ORDER BY id")) {
-            while (row.next()) {
-                String uid = row.getString("uid");
-                if (seenRows.add(uid) && applies) {
-                    long delay = Math.round(row.getDouble("delay_seconds") * 1000);
-                    Instant due = row.wasNull()
-                            ? OffsetDateTime.parse(row.getString("due").replace(' ', 'T')).toInstant()
-                            : now().plusMillis(delay);
-                    String key = Optional.ofNullable(row.getString("timer_key")).orElse(uid);
-                    change(row.getString("job"), key, row.getString("op"), due,
-                            row.getString("payload"));
-                }
+        for (Map<String, String> row : Rows.select(
+                outbox, table, "uid", "job", "timer_key", "op", "due", "delay_seconds", "payload")) {
+            if (seenRows.add(row.get("uid")) && applies) {
+                String delay = row.get("delay_seconds");
+                Instant due = delay == null
+                        ? OffsetDateTime.parse(row.get("due").replace(' ', 'T')).toInstant()
+                        : now().plusMillis(Math.round(Double.parseDouble(delay) * 1000));
+                String key = Optional.ofNullable(row.get("timer_key")).orElse(row.get("uid"));
+                change(row.get("job"), key, row.get("op"), due, row.get("payload"));
             }
-        } catch (SQLException error) {
-            throw Rows.failure(table, error);
         }
     }
 

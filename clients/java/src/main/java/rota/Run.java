@@ -3,7 +3,6 @@ package rota;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
-import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
@@ -106,23 +105,15 @@ public final class Run {
             throw new IllegalStateException("run.once needs nodes of 0.5.0 or later; update the"
                     + " node that has started this run");
         }
-        try {
-            if (transaction.getAutoCommit()) {
-                throw new IllegalStateException("run.once needs a transaction; add @Transactional,"
-                        + " or turn auto-commit off");
-            }
-            Rows.insert(transaction, "rota_guard", Map.of("job", offer.guard().job(),
-                    "instant", offer.guard().instant(), "fence", fence(), "run", id()));
-            hasRecorded = true;
-        } catch (SQLException error) {
-            if (!Rows.isDuplicate(error)) {
-                throw Rows.failure("rota_guard", error);
-            } else if (hasRecorded) {
-                throw new IllegalStateException("run.once was called twice in one attempt; do all"
-                        + " of the work in one transaction");
-            }
+        boolean isNew = Rows.insertGuard(transaction, Map.of("job", offer.guard().job(),
+                "instant", offer.guard().instant(), "fence", fence(), "run", id()));
+        if (!isNew && hasRecorded) {
+            throw new IllegalStateException("run.once was called twice in one attempt; do all of"
+                    + " the work in one transaction");
+        } else if (!isNew) {
             throw new AlreadyDone();
         }
+        hasRecorded = true;
     }
 
     /** {@return which part of how many it is} */
