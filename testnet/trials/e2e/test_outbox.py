@@ -18,7 +18,7 @@ import sqlalchemy
 from sqlalchemy.orm import Session
 
 from cluster import ROOT, Cluster, eventually
-from shop import Shop
+from shop import Shop, counts
 from shop_database import KINDS, ShopDatabase, connect, execute, shop_database
 
 sys.path.insert(0, str(ROOT / "clients/python"))
@@ -203,6 +203,20 @@ def test_a_timer_hands_work_over_and_its_result_back() -> None:
         assert "rows=12" in cluster.rota("timer", "show", "export", "k"), "the result is in the timer, and not in the node's log"
 
 
+def test_a_timer_needs_no_key() -> None:
+    shop = Shop()
+    with Cluster() as cluster:
+        cluster.add({"call": shop.job})
+        url, body = f"{cluster.url_of('n1')}/v1/jobs/call/timers:batch", {"items": [{"in": "0s"}, {"in": "0s"}]}
+        first, repeated = (cluster.session.post(url, json=body, headers={"Idempotency-Key": "one"}).json()["items"] for _ in range(2))
+        keys = [item["key"] for item in first]
+        assert [(item["key"], item["result"], item["repeated"]) for item in repeated] == [(key, "kept", True) for key in keys]
+        keys.append(json.loads(cluster.rota("timer", "set", "call", "--in", "0s", "-o", "json"))["key"])
+        assert cluster.session.post(url, json={"items": [{"op": "cancel"}]}).status_code == 422
+        eventually(lambda: counts(cluster, "call") == {"done": 3})
+        assert sorted(key for _, key, _ in shop.calls) == sorted(set(keys))
+
+
 class Processes:
     """The shop's web processes and workers."""
 
@@ -266,8 +280,7 @@ def test_a_shop_whose_parts_are_killed(kind: str, is_full: bool) -> None:
         kills = kill_at_random(cluster, database, shop, outage_seconds)
 
         def is_settled() -> bool:
-            counts = [cluster.ask("GET", f"jobs/{job}/timers", limit=1)["counts"] for job in ("send-mail", "cancel-order")]
-            return not any(count["waiting"] + count["running"] for count in counts)
+            return not any(counts(cluster, job).keys() & {"waiting", "running"} for job in ("send-mail", "cancel-order"))
 
         eventually(lambda: not database.query("SELECT 1 FROM rota_outbox LIMIT 1"), seconds=300, what="the outbox is empty")
         eventually(is_settled, seconds=600, what="no attempt follows")
