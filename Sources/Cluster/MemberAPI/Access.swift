@@ -106,7 +106,7 @@ package struct Principal: Equatable, Sendable {
     package func filter(in tenant: String) -> AppFilter { AppFilter(scope?.app ?? apps[tenant]) }
 
     /// Throws unless the caller has the level `access` in `tenant`.
-    func require(_ access: Access, in tenant: String) throws(Problem) {
+    func require(_ access: Access, in tenant: String) throws {
         if access == .open || access == .signedIn { return }
         guard let role = role(in: tenant) else {
             throw .noTenant(tenant, among: roles.keys.sorted())

@@ -38,7 +38,7 @@ package final class Authorizer: Sendable {
     /// The caller of `request`; anonymous without a token.
     ///
     /// - Throws: ``Problem`` if there is a token and it is wrong.
-    package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
+    package func principal(of request: HTTPRequest) async throws -> Principal {
         guard let header = request.header("authorization") else { return .anonymous }
         guard header.lowercased().hasPrefix("bearer ") else {
             throw Problems.callers.notBearer()
@@ -59,7 +59,7 @@ package final class Authorizer: Sendable {
     }
 
     /// Returns the token's user as the store has them now, so that no change of roles is missed.
-    private func principal(of token: PersonalToken) async throws(Problem) -> Principal {
+    private func principal(of token: PersonalToken) async throws -> Principal {
         let state = try await Accounts(store: store) { SystemClock.wall }.state(
             of: .user(token.user)
         )
@@ -79,7 +79,7 @@ package final class Authorizer: Sendable {
         ofToken digest: String,
         from address: String,
         isBackingUp: Bool = false
-    ) async throws(Problem) -> Principal {
+    ) async throws -> Principal {
         let found: ObjectRecord?
         do {
             found = try await replica.record(TokenScope.key(of: digest))

@@ -12,7 +12,7 @@ extension Call {
     ///
     /// With an `Idempotency-Key`, it is derived from the caller, route, key and body, so that a
     /// retry through any member has the same ID.
-    package func requestID() throws(Problem) -> RequestID {
+    package func requestID() throws -> RequestID {
         try idempotencyScope().map { RequestID(Hashing.digest($0 + request.body).description) }
             ?? .random
     }
@@ -22,7 +22,7 @@ extension Call {
     /// The bytes that identify a request across retries, apart from its body.
     ///
     /// They cover the caller, tenant, route and `Idempotency-Key`; `nil` without that header.
-    package func idempotencyScope() throws(Problem) -> [UInt8]? {
+    package func idempotencyScope() throws -> [UInt8]? {
         guard let key = idempotencyKey else { return nil }
         guard (1...Self.keyLimit).contains(key.utf8.count) else {
             throw Problems.requests.idempotencyKeyInvalid(key.utf8.count, Self.keyLimit)

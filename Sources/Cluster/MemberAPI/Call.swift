@@ -63,7 +63,7 @@ package struct Call: Sendable {
         _ name: String,
         default fallback: Int,
         in range: ClosedRange<Int>
-    ) throws(Problem) -> Int {
+    ) throws -> Int {
         guard let text = request.parameter(name) else { return fallback }
         guard let number = Int(text), range.contains(number) else {
             throw Problems.queries.notANumber(name, text, range.lowerBound, range.upperBound)
@@ -74,13 +74,13 @@ package struct Call: Sendable {
     // MARK: The body
 
     /// The body as a JSON mapping; an empty body is an empty mapping.
-    package func document() throws(Problem) -> Value {
+    package func document() throws -> Value {
         if let body { return body }
         return request.body.isEmpty ? [:] : try Self.document(request.body)
     }
 
     /// Parses `bytes` as a JSON mapping, leaving the values at the `verbatim` paths unparsed.
-    static func document(_ bytes: [UInt8], verbatim: [[String]] = []) throws(Problem) -> Value {
+    static func document(_ bytes: [UInt8], verbatim: [[String]] = []) throws -> Value {
         let value: Value
         do throws(DocumentError) {
             value = try JSON.parse(bytes, verbatim: verbatim)

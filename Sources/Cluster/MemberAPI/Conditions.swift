@@ -16,7 +16,7 @@ package struct Conditions: Equatable, Sendable {
     package let noneMatch: Tags?
 
     /// - Throws: ``Problem`` if `If-Match` contains a tag that is not a Rota version.
-    package init(_ request: HTTPRequest) throws(Problem) {
+    package init(_ request: HTTPRequest) throws {
         func list(_ name: String) -> String? {
             let values = request.headers.filter { $0.name == name }.map(\.value)
             return values.isEmpty ? nil : values.joined(separator: ",")

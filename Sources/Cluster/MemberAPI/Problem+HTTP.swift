@@ -8,15 +8,6 @@ internal import Manifests
 package import Vocabulary
 
 extension Problem {
-    /// Runs `work`, and throws its error as a problem; one of an unknown type becomes a 503.
-    package static func translating<Output>(
-        _ work: () async throws -> Output
-    ) async throws(Problem) -> Output {
-        do { return try await work() } catch {
-            throw error as? Problem ?? Problem(error as? StoreError ?? .unavailable("\(error)"))
-        }
-    }
-
     package var response: HTTPResponse {
         var headers = [(name: "Content-Type", value: ProblemView.mediaType)]
         switch kind {

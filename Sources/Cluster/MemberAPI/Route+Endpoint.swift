@@ -51,14 +51,14 @@ extension Route {
             access,
             takes: Parameter.all(of: about),
             body: takesBytes ? .bytes : .only(fields, not: about.unsupportedFields)
-        ) { call async throws(Problem) in
+        ) { call in
             let request = APIRequest(
                 call: call,
                 path: Path(segments: captures.map(call.capture)),
                 query: try Query(query: call.request.query),
                 body: takesBytes ? Body() : try Body(of: call, isStrict: access.isStrict)
             )
-            switch try await Problem.translating({ try await reply(request) }) {
+            switch try await reply(request) {
             case .other(let response): return response
             case .json(let answer, let status, let headers):
                 let status = status ?? about.statuses.first ?? 200
@@ -73,13 +73,13 @@ extension Route {
 }
 
 extension Payload {
-    fileprivate init(of call: Call, isStrict: Bool) throws(Problem) {
+    fileprivate init(of call: Call, isStrict: Bool) throws {
         let document = Self.self == Nothing.self ? [:] : try call.manifest()
         guard isStrict else {
             self.init(lenient: document)
             return
         }
-        do throws(Problem) {
+        do {
             // Reading through `format` would build the type's schema for each request.
             self = try DecodingContext.checked { Self.table.read(document, at: $0)?.document }
         } catch {

@@ -12,7 +12,7 @@ extension Route {
 
     /// `GET /readyz`, which lists the `checks` that passed, or returns the error they throw.
     package static func readiness(
-        _ checks: @escaping @Sendable () async throws(Problem) -> [String]
+        _ checks: @escaping @Sendable () async throws -> [String]
     ) -> Self {
         Self(Endpoints.readiness, .open) { _ in
             .other(.text(try await checks().map { "[+]\($0) ok\n" }.joined() + "ready\n"))
@@ -22,9 +22,9 @@ extension Route {
 
     /// `GET /metrics`.
     package static func metrics(
-        _ text: @escaping @Sendable (Call, MetricsQuery) async throws(Problem) -> String
+        _ text: @escaping @Sendable (Call, MetricsQuery) async throws -> String
     ) -> Self {
-        Self(Endpoints.metrics, .role(.reader)) { request async throws(Problem) in
+        Self(Endpoints.metrics, .role(.reader)) { request in
             .other(.text(try await text(request.call, request.query)))
         }
     }

@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// One entry of the route table.
 package struct Route: Sendable {
-    package typealias Handler = @Sendable (Call) async throws(Problem) -> HTTPResponse
+    package typealias Handler = @Sendable (Call) async throws -> HTTPResponse
 
     /// How a route's requests are counted in ``ConnectionShares``.
     package enum Share: Sendable {
@@ -66,7 +66,7 @@ extension Route {
     /// Validates `request` and returns its body, if that is a document.
     ///
     /// Unknown input is rejected, so that a client cannot assume that it took effect.
-    func document(of request: HTTPRequest) throws(Problem) -> Value? {
+    func document(of request: HTTPRequest) throws -> Value? {
         guard access.isStrict else { return nil }
         try checkParameters(of: request)
         guard method != "GET" else { return nil }
@@ -82,7 +82,7 @@ extension Route {
         return document
     }
 
-    private func checkParameters(of request: HTTPRequest) throws(Problem) {
+    private func checkParameters(of request: HTTPRequest) throws {
         var seen: Set<String> = []
         let known = parameters + ["tenant"]
         for (name, value) in request.query where !(name.isEmpty && value.isEmpty) {
@@ -104,7 +104,7 @@ extension Route {
     }
 
     /// Rejects an `If-Match` version if the route addresses no single object (RFC 9110, 13.1.1).
-    private func checkConditions(of request: HTTPRequest) throws(Problem) {
+    private func checkConditions(of request: HTTPRequest) throws {
         guard let text = request.header("if-match"), text != "*", !pattern.contains("{name}") else {
             return
         }
@@ -127,7 +127,7 @@ extension Route {
         )
     }
 
-    private func read(_ request: HTTPRequest) throws(Problem) -> Value {
+    private func read(_ request: HTTPRequest) throws -> Value {
         guard request.header("content-type")?.hasPrefix("application/yaml") == true else {
             try Self.checkMediaType(of: request)
             let keepsPayloads = endpoint?.traits.contains(.keepsPayloads) == true
@@ -152,7 +152,7 @@ extension Route {
     ///
     /// Many clients send a default: curl declares a form, and a browser's `fetch` plain text. Both
     /// are treated as unspecified.
-    private static func checkMediaType(of request: HTTPRequest) throws(Problem) {
+    private static func checkMediaType(of request: HTTPRequest) throws {
         guard let header = request.header("content-type"), header != "application/json" else {
             return
         }

@@ -42,7 +42,7 @@ extension Router {
     }
 
     /// Runs `route`, and names in a header any tenant that the call created or would create.
-    func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: Call, by route: Route) async throws -> HTTPResponse {
         guard route.method != "GET" else {
             if route.parameters.contains(where: { $0.name == "since" }) {
                 try await checkFeedStart(of: call)
@@ -54,7 +54,7 @@ extension Router {
             throw Problems.requests.newTenantHeaderInvalid(Self.newTenantHeader)
         }
         let tenants = NewTenants(options == nil || call.isDryRun ? .allowed : .refused)
-        var response = try await tenants.observe { () async throws(Problem) in
+        var response = try await tenants.observe {
             try await route.handler(call)
         }
         if response.status < 300 {
@@ -68,7 +68,7 @@ extension Router {
     /// A feed streams job list changes and run events, and `since` holds the position at which to
     /// resume each. It is rejected if either would resume from before the removal, unless the
     /// caller has a cluster-wide role.
-    private func checkFeedStart(of call: Call) async throws(Problem) {
+    private func checkFeedStart(of call: Call) async throws {
         guard call.principal.clusterRole == nil,
             let since = ifValid({ try FeedResponse.position(call) })
         else {

@@ -12,7 +12,7 @@ internal import Vocabulary
 ///
 /// A response lasts no longer than the rights of its caller: see ``OpenResponse``.
 package struct Router: Sendable {
-    package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
+    package typealias Identify = @Sendable (HTTPRequest) async throws -> Principal
 
     package let routes: [Route]
     /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
@@ -77,7 +77,7 @@ package struct Router: Sendable {
             let translated = await compatHandler(request, open)
             open.slot.release()
             if let translated { return translated }
-            do throws(Problem) { return try await dispatch(request, open) } catch {
+            do { return try await dispatch(request, open) } catch {
                 return error.response
             }
         }
@@ -87,7 +87,7 @@ package struct Router: Sendable {
     private func dispatch(
         _ request: HTTPRequest,
         _ open: OpenResponse
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
         var others: Set<String> = []
         let path = PathPattern(request.path)
@@ -114,7 +114,7 @@ package struct Router: Sendable {
         _ request: HTTPRequest,
         _ captures: [String: String],
         _ open: OpenResponse
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         // Open routes ignore credentials, because gateways send theirs with every call.
         guard route.access != .open else {
             return try await route.handler(
@@ -124,7 +124,7 @@ package struct Router: Sendable {
         let principal = try await identify(request)
         guard principal != .anonymous else { throw Self.notSignedIn }
         let credential = principal.session ?? request.header("authorization") ?? ""
-        open.bind(to: principal, credential: credential) { [identify] () async throws(Problem) in
+        open.bind(to: principal, credential: credential) { [identify] in
             try await identify(request)
         }
         let wanted = captures["tenant"] ?? request.parameter("tenant")
@@ -142,13 +142,11 @@ package struct Router: Sendable {
             body: try route.document(of: request)
         )
         var response: HTTPResponse
-        do throws(Problem) {
+        do {
             let isAbandoned = { @Sendable in route.method == "GET" && request.isAbandoned() }
-            response = try await ReadRequest.run(until: isAbandoned) { () async throws(Problem) in
-                try await Problem.translating {
-                    try await Editor.$suggestable.withValue(filter) {
-                        try await respond(call, by: route).asYAML(ifWantedBy: request)
-                    }
+            response = try await ReadRequest.run(until: isAbandoned) {
+                try await Editor.$suggestable.withValue(filter) {
+                    try await respond(call, by: route).asYAML(ifWantedBy: request)
                 }
             }
         } catch {
@@ -172,7 +170,7 @@ package struct Router: Sendable {
         _ names: [String?],
         within filter: AppFilter,
         _ route: Route
-    ) throws(Problem) {
+    ) throws {
         guard let app = filter.app, case .role = route.access,
             !names.compactMap(\.self).allSatisfy(filter.admits)
         else { return }
@@ -184,7 +182,7 @@ package struct Router: Sendable {
         of tenant: String?,
         _ principal: Principal,
         _ route: Route
-    ) async throws(Problem) {
+    ) async throws {
         guard let tenant, principal.roles[tenant] == nil, !ObjectKey.isValid(name: tenant) else {
             return
         }

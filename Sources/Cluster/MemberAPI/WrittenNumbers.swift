@@ -9,7 +9,7 @@ extension Call {
     /// The body of a request that contains specs.
     ///
     /// JSON parses `-0` as the number 0. In a spec's string fields, it is kept as written.
-    package func manifest() throws(Problem) -> Value {
+    package func manifest() throws -> Value {
         let document = try document()
         guard WrittenNumbers.hasZero(document) else { return document }
         let hasMinusZero = zip(request.body, request.body.dropFirst()).contains {
@@ -24,8 +24,8 @@ extension Route {
     /// This route, with errors that quote numbers as the request spelled them.
     package var namingNumbersAsWritten: Self {
         var route = self
-        route.handler = { call async throws(Problem) in
-            do throws(Problem) { return try await handler(call) } catch {
+        route.handler = { call in
+            do { return try await handler(call) } catch {
                 throw WrittenNumbers.restoringSpelling(in: error, as: call.request.body)
             }
         }

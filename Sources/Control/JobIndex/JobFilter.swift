@@ -12,7 +12,7 @@ package struct JobFilter: Sendable {
     package let needle: Needle
 
     /// Creates a filter for `text`, which matches every job if it is `nil` or empty.
-    package init(_ text: String?) throws(Problem) {
+    package init(_ text: String?) throws {
         self.text = (text ?? "").lowercased()
         guard self.text.utf8.count <= Self.limit else {
             throw Problems.search.searchTooLong(self.text.utf8.count, Self.limit)

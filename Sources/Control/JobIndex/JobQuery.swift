@@ -25,7 +25,7 @@ package struct JobQuery: Sendable {
     package private(set) var needsNext = false
 
     /// Parses `text`, in which quotation marks protect spaces and colons.
-    package init(_ text: String, at now: Instant) throws(Problem) {
+    package init(_ text: String, at now: Instant) throws {
         self.now = now
         guard text.utf8.count <= 500 else {
             throw Problems.search.filterTooLong(text.utf8.count)
@@ -59,7 +59,7 @@ package struct JobQuery: Sendable {
         { term.matches($0.job.candidate) }
     }
 
-    private mutating func term(_ word: Substring) throws(Problem) -> [Test] {
+    private mutating func term(_ word: Substring) throws -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
             let text = String(word.filter { $0 != "\"" })
             // A word in quotes, or one such as `!important`, is searched for as it is.
@@ -71,10 +71,10 @@ package struct JobQuery: Sendable {
         }
         let list = word[sign...].dropFirst().filter { $0 != "\"" }
         let values = list.split(separator: ",", omittingEmptySubsequences: false)
-        return try values.map { value throws(Problem) in try test(word[...sign], String(value)) }
+        return try values.map { value in try test(word[...sign], String(value)) }
     }
 
-    private mutating func test(_ key: Substring, _ value: String) throws(Problem) -> Test {
+    private mutating func test(_ key: Substring, _ value: String) throws -> Test {
         switch key {
         case "label:", "tag:": return Self.test(.label(value))
         case "owner:": return Self.test(.owner(value))
@@ -102,7 +102,7 @@ package struct JobQuery: Sendable {
         }
     }
 
-    private mutating func state(_ word: String) throws(Problem) -> Test {
+    private mutating func state(_ word: String) throws -> Test {
         if word == "paused" { return { [now] in $0.job.isPaused(at: now) } }
         needsRuns = true
         switch (word, RunState(rawValue: word)) {

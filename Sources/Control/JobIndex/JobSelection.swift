@@ -18,7 +18,7 @@ package struct JobSelection {
     package private(set) var total = 0
 
     /// Creates a selection in the order named by `sort`, which a leading `-` reverses.
-    package init(sort: String, cursor: String?, limit: Int) throws(Problem) {
+    package init(sort: String, cursor: String?, limit: Int) throws {
         isDescending = sort.hasPrefix("-")
         guard let order = JobOrder(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
             throw Problems.search.sortInvalid(sort.escapingInvisibles)

@@ -61,7 +61,7 @@ package actor UpcomingJobs {
         of tenant: String?,
         withNext: Bool,
         at now: Instant
-    ) async throws(Problem) -> [[String: JobSummary]] {
+    ) async throws -> [[String: JobSummary]] {
         let isWanted = { (name: String) in tenant.isNil(or: name) }
         let deadline = SystemClock.monotonic + .seconds(10)
         guard await update(refreshing: { withNext && isWanted($0) }, at: now, until: deadline)
@@ -77,7 +77,7 @@ package actor UpcomingJobs {
     package func renewed(
         _ jobs: [JobSummary],
         at now: Instant
-    ) async throws(Problem) -> [JobSummary] {
+    ) async throws -> [JobSummary] {
         let deadline = SystemClock.monotonic + .seconds(10)
         guard await update(refreshing: { _ in false }, and: jobs, at: now, until: deadline) else {
             throw Problems.search.stillReadingList()

@@ -111,7 +111,7 @@ package struct Master: Sendable {
             ),
             limiter: limiter,
             compat: CompatAPI(settings, services, operations, logs: logs) {
-                call throws(Problem) in
+                call in
                 try limiter.admit(call, .role(.reader))
             }
         )

@@ -76,26 +76,19 @@ struct MasterContext: Sendable {
     }
 
     /// The listed members, plus nodes that are known only from their sessions in the store.
-    func allMembers() async throws(Problem) -> [Member] {
+    func allMembers() async throws -> [Member] {
         let listed = await listedMembers()
-        return try await withStore { try await $0.members(completing: listed, as: .suspect) }
+        return try await store.members(completing: listed, as: .suspect)
     }
 
     /// The one tenant that is named, or else all of them.
-    func tenants(_ named: String?) async throws(Problem) -> [String] {
+    func tenants(_ named: String?) async throws -> [String] {
         if let named { [named] } else { try await operations.tenants.list() }
     }
 
-    /// Calls the store, converting its errors to `Problem`.
-    func withStore<Answer: Sendable>(
-        _ body: (any LeaseStore) async throws -> Answer
-    ) async throws(Problem) -> Answer {
-        try await Problem.translating { try await body(store) }
-    }
-
     /// The nodes' live sessions in the store; an open run of any other session is lost.
-    func liveSessions() async throws(Problem) -> Set<SessionID> {
-        let views = try await withStore { try await $0.sessions() }
+    func liveSessions() async throws -> Set<SessionID> {
+        let views = try await store.sessions()
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 

@@ -54,7 +54,7 @@ enum UserCommand {
         ) { SystemClock.wall }
         let source = AuditSource.command("user link")
         let name = invocation.argument("NAME") ?? ""
-        do throws(Problem) {
+        do {
             _ = try await accounts.createFirstUser(by: source)
             print(site.link(try await accounts.link(for: .user(name), by: source)))
             return 0

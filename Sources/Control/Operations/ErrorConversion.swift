@@ -5,36 +5,17 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Runs `body`, which calls the store or the replica, and converts their errors to `Problem`.
-package func convertingErrors<Answer>(
-    _ body: () async throws -> Answer
-) async throws(Problem) -> Answer {
-    do { return try await body() } catch {
-        switch error {
-        case let problem as Problem: throw problem
-        case let error as StoreError: throw Problem(error)
-        case let error as ReplicaError: throw Problems.edits.listUnavailable(error.description)
-        default: throw Problem(StoreError.unknown("\(error)"))
+extension Error {
+    /// This error as the API reports it; one of an unknown type is a 503.
+    ///
+    /// Services and routes throw whatever they meet, and the router converts it. Code that handles
+    /// one kind of refusal uses this too, so that it sees what the caller would have seen.
+    package var problem: Problem {
+        switch self {
+        case let problem as Problem: problem
+        case let error as StoreError: Problem(error)
+        case let error as ReplicaError: Problems.edits.listUnavailable(error.description)
+        default: Problem(StoreError.unknown("\(self)"))
         }
     }
-}
-
-/// Runs the idempotent `commit`, up to five times while the store cannot report its outcome.
-package func repeatingUnknownOutcome<Answer, Failure>(
-    if isRepeatable: Bool = true,
-    _ commit: () async throws(Failure) -> Answer
-) async throws(Failure) -> Answer {
-    for _ in 1..<5 where isRepeatable {
-        do { return try await commit() } catch {
-            guard case .unknown? = error as? StoreError else { throw error }
-        }
-    }
-    return try await commit()
-}
-
-/// Like ``repeatingUnknownOutcome(if:_:)``, and converts the errors to `Problem`.
-func retryingUnknownOutcome<Answer>(
-    _ commit: () async throws -> Answer
-) async throws(Problem) -> Answer {
-    try await convertingErrors { try await repeatingUnknownOutcome(commit) }
 }

@@ -18,7 +18,7 @@ package struct JobSchedules: Sendable {
     package func schedule(
         of record: ObjectRecord,
         _ job: Job
-    ) async throws(Problem) -> Schedule? {
+    ) async throws -> Schedule? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
             let found = try await calendars.all(of: use, in: record.key.tenant)
@@ -89,8 +89,8 @@ extension Job {
 
 extension Editor {
     /// The time after which the job's schedule can start it: now, unless a clock was ahead.
-    package func firstOpenTime(of uid: UID, _ job: Job) async throws(Problem) -> Instant {
-        let cursor = try await convertingErrors { try await store.cursors(of: [uid])[uid] }
+    package func firstOpenTime(of uid: UID, _ job: Job) async throws -> Instant {
+        let cursor = try await store.cursors(of: [uid])[uid]
         return cursor.flatMap { job.decided(by: $0, aheadOf: clock.now) } ?? clock.now
     }
 }

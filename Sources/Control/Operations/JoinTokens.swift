@@ -16,7 +16,7 @@ package struct JoinTokens: Sendable {
     package init(_ store: any LeaseStore) { ledger = Ledger(store) }
 
     /// All tokens in the order of their names, including expired ones.
-    package func all() async throws(Problem) -> [JoinTokenView] {
+    package func all() async throws -> [JoinTokenView] {
         try await ledger.values(under: LedgerKind.joinToken.prefix).map {
             JoinTokenView(lenient: $0.value)
         }
@@ -27,7 +27,7 @@ package struct JoinTokens: Sendable {
         _ token: JoinTokenView,
         digest: String,
         audit: AuditEntry
-    ) async throws(Problem) -> Bool {
+    ) async throws -> Bool {
         let key = LedgerKind.joinToken.key(token.name)
         guard try await ledger.bytes(key) == nil else { return false }
         let stored = token.value.with([Self.digestField: .string(digest)])
@@ -36,7 +36,7 @@ package struct JoinTokens: Sendable {
     }
 
     /// The token called `name`, if it exists and its secret has `digest`.
-    package func token(_ name: String, digest: String) async throws(Problem) -> JoinTokenView? {
+    package func token(_ name: String, digest: String) async throws -> JoinTokenView? {
         guard let stored = try await ledger.value(LedgerKind.joinToken.key(name)),
             Hashing.areEqual(Array(stored.text(Self.digestField).utf8), Array(digest.utf8))
         else { return nil }
@@ -44,7 +44,7 @@ package struct JoinTokens: Sendable {
     }
 
     /// Revokes the token called `name`; returns `false` if there is none.
-    package func remove(_ name: String, audit: AuditEntry) async throws(Problem) -> Bool {
+    package func remove(_ name: String, audit: AuditEntry) async throws -> Bool {
         let key = LedgerKind.joinToken.key(name)
         guard try await ledger.bytes(key) != nil else { return false }
         try await ledger.post([.remove(key), .audit(audit)])

@@ -13,27 +13,23 @@ package struct Ledger: Sendable {
     package init(_ store: any LeaseStore) { self.store = store }
 
     /// The documents of those keys that have one.
-    package func values(_ keys: [String]) async throws(Problem) -> [String: Value] {
-        try await convertingErrors {
-            try await store.ledger(keys: keys).reduce(into: [:]) {
-                $0[$1.key] = document($1.value, at: $1.key)
-            }
+    package func values(_ keys: [String]) async throws -> [String: Value] {
+        try await store.ledger(keys: keys).reduce(into: [:]) {
+            $0[$1.key] = document($1.value, at: $1.key)
         }
     }
 
-    func value(_ key: String) async throws(Problem) -> Value? { try await values([key])[key] }
+    func value(_ key: String) async throws -> Value? { try await values([key])[key] }
 
     /// The entry at `key`, undecoded.
-    package func bytes(_ key: String) async throws(Problem) -> [UInt8]? {
-        try await convertingErrors { try await store.ledger(key) }
+    package func bytes(_ key: String) async throws -> [UInt8]? {
+        try await store.ledger(key)
     }
 
     /// All documents under `prefix` in order, each with the rest of its key.
-    func values(under prefix: String) async throws(Problem) -> [(name: String, value: Value)] {
-        try await convertingErrors {
-            try await store.ledger(under: prefix).map {
-                (String($0.key.dropFirst(prefix.count)), document($0.value, at: $0.key) ?? .null)
-            }
+    func values(under prefix: String) async throws -> [(name: String, value: Value)] {
+        try await store.ledger(under: prefix).map {
+            (String($0.key.dropFirst(prefix.count)), document($0.value, at: $0.key) ?? .null)
         }
     }
 
@@ -42,31 +38,31 @@ package struct Ledger: Sendable {
     }
 
     /// The first `limit` entries of `range`, undecoded.
-    func entries(in range: LedgerRange, limit: Int) async throws(Problem) -> [LedgerEntry] {
-        try await convertingErrors { try await store.ledger(in: range, limit: limit) }
+    func entries(in range: LedgerRange, limit: Int) async throws -> [LedgerEntry] {
+        try await store.ledger(in: range, limit: limit)
     }
 
     /// Makes `writes` in one commit; throws ``Problem/concurrentChange`` if an expectation fails.
-    package func post(_ writes: [LedgerWrite]) async throws(Problem) {
-        try await convertingErrors { try await store.post(writes) }
+    package func post(_ writes: [LedgerWrite]) async throws {
+        try await store.post(writes)
     }
 
     /// Commits `new` at `key` if the entry still holds `old`; `nil` means absent.
-    func replace(_ key: String, _ old: Value?, by new: Value?) async throws(Problem) {
+    func replace(_ key: String, _ old: Value?, by new: Value?) async throws {
         try await post(LedgerWrite.replace(key, old, by: new))
     }
 
     /// Runs the read-modify-write `change`, and retries it while concurrent writes conflict.
     package static func retrying<Answer>(
         _ change: () async throws -> Answer
-    ) async throws(Problem) -> Answer {
+    ) async throws -> Answer {
         for attempt in 1..<20 {
-            do throws(Problem) { return try await convertingErrors(change) } catch {
+            do { return try await change() } catch {
                 guard error == .concurrentChange else { throw error }
                 await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))
             }
         }
-        return try await convertingErrors(change)
+        return try await change()
     }
 }
 

@@ -21,11 +21,6 @@ extension OperationService {
     /// The users and their credentials.
     package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
 
-    /// Calls the store, and converts its errors to `Problem`.
-    func withStore<T>(_ call: (any LeaseStore) async throws -> T) async throws(Problem) -> T {
-        try await convertingErrors { try await call(store) }
-    }
-
     /// The audit log's entry for what `caller` does now, in their tenant.
     func audit(
         _ action: String,

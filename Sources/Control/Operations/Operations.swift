@@ -93,7 +93,7 @@ package protocol EditTime: Sendable {
     func timestamp() async -> Instant
 
     /// Throws if the store would use this member's clock and that clock is wrong.
-    func requireAccurateClock() throws(Problem)
+    func requireAccurateClock() throws
 }
 
 /// The nodes that jobs run on.

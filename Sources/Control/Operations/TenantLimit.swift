@@ -32,7 +32,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     }
 
     /// Throws if `tenant`, which has `present` items, has no capacity for another.
-    func requireCapacity(beside present: Int, in tenant: String) throws(Problem) {
+    func requireCapacity(beside present: Int, in tenant: String) throws {
         guard present >= count else { return }
         throw Problems.tenants.overLimit(tenant, count, rawValue, hint)
     }

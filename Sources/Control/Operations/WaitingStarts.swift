@@ -26,11 +26,11 @@ extension RunService {
         of job: ObjectRecord,
         for requested: Int = 1,
         count: () async throws -> Int = { 1 }
-    ) async throws(Problem) {
+    ) async throws {
         let limit = WaitingStarts.limit
-        let waiting = try await withStore { try await $0.pendingStarts(of: job.uid) }.count
+        let waiting = try await store.pendingStarts(of: job.uid).count
         guard waiting + requested > limit else { return }
-        let more = try await convertingErrors(count)
+        let more = try await count()
         guard more > 0, waiting + more > limit else { return }
         throw Problems.starts.tooManyStartsWait(waiting, job.key.name, more, limit)
     }

@@ -35,7 +35,7 @@ extension HTTPRequest {
     /// request with neither comes from a program, which may sign in but not authenticate by cookie.
     ///
     /// - SeeAlso: W3C, Fetch Metadata Request Headers; RFC 6454, 7.
-    func requireSameOrigin(orNone allowsMissing: Bool) throws(Problem) {
+    func requireSameOrigin(orNone allowsMissing: Bool) throws {
         let isOwn =
             header("sec-fetch-site").map { $0 == "same-origin" } ?? header("origin").map {
                 $0 == "https://\(host)" || $0 == "http://\(host)"

@@ -35,7 +35,7 @@ struct LoginRoutes: Sendable {
 
     private func begin(
         _ request: APIRequest<Nothing, Nothing, LoginRequest>
-    ) async throws(Problem) -> LoginView {
+    ) async throws -> LoginView {
         let http = request.call.request
         try sessions.operations.editor.requirePersonalTokens()
         try sessions.admitLogin(from: http.peer)
@@ -52,7 +52,7 @@ struct LoginRoutes: Sendable {
     }
 
     /// Has the user sign in, shows who asks for a token, and takes the approval.
-    func show(_ page: Page) async throws(Problem) -> HTTPResponse {
+    func show(_ page: Page) async throws -> HTTPResponse {
         let request = page.request
         let typed = request.parameter("code")
         guard let user = try await approver(of: request) else {
@@ -61,7 +61,6 @@ struct LoginRoutes: Sendable {
         guard let typed else { return page.loginCodeForm() }
         // Typed names are in lower case, so wrong passwords never count as wrong codes.
         return try await sessions.throttled("CODE " + user.name, request) {
-            () async throws(Problem) in
             guard let code = LoginCode(typed) else { throw Problems.people.loginEnded() }
             guard request.method == "POST", request.form[Page.approvalField] != nil else {
                 return page.approval(
@@ -78,9 +77,9 @@ struct LoginRoutes: Sendable {
     }
 
     /// The user who has just signed in with this browser, if any.
-    private func approver(of request: HTTPRequest) async throws(Problem) -> Principal? {
+    private func approver(of request: HTTPRequest) async throws -> Principal? {
         guard let cookie = request.sessionCookie else { return nil }
-        do throws(Problem) {
+        do {
             let user = try await sessions.principal(ofSession: cookie, from: request.peer)
             guard user.token == nil else { return nil }
             return try await sessions.accounts.mayApproveLogin(user.name, session: user.session)

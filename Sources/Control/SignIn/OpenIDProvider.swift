@@ -90,7 +90,7 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// The provider URL that the browser is redirected to.
-    func authorizationURL(for flow: OpenIDFlow) async throws(Problem) -> String {
+    func authorizationURL(for flow: OpenIDFlow) async throws -> String {
         let endpoint = try await discover().text("authorization_endpoint")
         let query = Self.form([
             "response_type": "code", "client_id": clientID, "redirect_uri": flow.callback,
@@ -101,7 +101,7 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// Exchanges an authorization `code` for tokens.
-    func redeem(_ code: String, _ flow: OpenIDFlow) async throws(Problem) -> Tokens {
+    func redeem(_ code: String, _ flow: OpenIDFlow) async throws -> Tokens {
         let endpoints = try await discover()
         var call = HTTPCall(method: "POST", url: endpoints.text("token_endpoint"))
         var fields = [
@@ -132,7 +132,7 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// The user's claims from the ID token, completed from the UserInfo endpoint if necessary.
-    func claims(by tokens: Tokens, at now: Instant) async throws(Problem) -> Claims {
+    func claims(by tokens: Tokens, at now: Instant) async throws -> Claims {
         let idToken = try payload(of: tokens.idToken, tokens.flow, at: now)
         var claims = Claims(idToken, groupsClaim: groupsClaim)
         guard claims.groups == nil || claims.isVerificationUnknown, let url = tokens.userInfoURL
@@ -140,7 +140,7 @@ package struct OpenIDProvider: Sendable {
             return claims
         }
         let call = HTTPCall(url: url, headers: [("Authorization", "Bearer \(tokens.accessToken)")])
-        do throws(Problem) {
+        do {
             claims.add(userInfo: try await fetchJSON(call))
         } catch {
             // The address is optional, but missing groups would cost the user their roles.
@@ -152,7 +152,7 @@ package struct OpenIDProvider: Sendable {
     /// Parses an ID token and checks that it belongs to this sign-in.
     ///
     /// It came directly from the provider over TLS, which replaces the signature check (3.1.3.7).
-    func payload(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
+    func payload(of token: String, _ flow: OpenIDFlow, at now: Instant) throws -> Value {
         let encoded = token.split(separator: ".").dropFirst().first
         let bytes = encoded.flatMap { Base64.bytes(urlText: $0) }
         let claims = JSON.parseIfValid(bytes ?? []) ?? [:]
@@ -202,7 +202,7 @@ package struct OpenIDProvider: Sendable {
         return user
     }
 
-    private func discover() async throws(Problem) -> Value {
+    private func discover() async throws -> Value {
         let base = issuer.hasSuffix("/") ? issuer : issuer + "/"
         let document = try await fetchJSON(HTTPCall(url: base + ".well-known/openid-configuration"))
         guard document.text("issuer") == issuer else {
@@ -211,7 +211,7 @@ package struct OpenIDProvider: Sendable {
         return document
     }
 
-    private func fetchJSON(_ call: HTTPCall) async throws(Problem) -> Value {
+    private func fetchJSON(_ call: HTTPCall) async throws -> Value {
         guard call.url.isSecureURL else {
             throw Problems.signIn.providerNotHTTPS(call.url.escapingInvisibles)
         }

@@ -28,12 +28,12 @@ struct PageRoutes: Sendable {
     private func page(
         _ method: String,
         _ path: String,
-        _ show: @escaping @Sendable (Page) async throws(Problem) -> HTTPResponse
+        _ show: @escaping @Sendable (Page) async throws -> HTTPResponse
     ) -> Route {
         Route(method, path, .open, body: .bytes) { call in
             var page = Page(request: call.request)
             if method == "POST", call.request.form[Page.approvalField] == nil {
-                do throws(Problem) {
+                do {
                     let form = Value.object(call.request.form.mapValues(Value.string))
                     let fields = SignInRequest(lenient: form)
                     let secret = try await sessions.open(by: fields, call.request)
@@ -43,7 +43,7 @@ struct PageRoutes: Sendable {
                     return sessions.settingCookie(secret, in: home, to: call.request)
                 } catch { page.problem = error }
             }
-            do throws(Problem) { return try await show(page) } catch {
+            do { return try await show(page) } catch {
                 return Page(request: call.request, problem: error).failure()
             }
         }
@@ -53,14 +53,14 @@ struct PageRoutes: Sendable {
         page.signIn(hasProvider: sessions.provider != nil)
     }
 
-    private func welcome(_ page: Page) async throws(Problem) -> HTTPResponse {
+    private func welcome(_ page: Page) async throws -> HTTPResponse {
         let text = page.request.form["code"] ?? page.request.parameter("code") ?? ""
         let code = try await sessions.accounts.code(text)
         let name = try await sessions.name(of: code.account, page.request)
         return page.welcome(name, code: code.text, needsPassword: code.account == .user(name))
     }
 
-    private func redirectToProvider(_ page: Page) async throws(Problem) -> HTTPResponse {
+    private func redirectToProvider(_ page: Page) async throws -> HTTPResponse {
         let flow = OpenIDFlow(callback: callback(page))
         let reply = HTTPResponse.redirect(to: try await provider().authorizationURL(for: flow))
         let login = page.request.parameter("login").map { "~" + (LoginCode($0)?.description ?? "") }
@@ -72,10 +72,10 @@ struct PageRoutes: Sendable {
         )
     }
 
-    private func handleCallback(_ page: Page) async throws(Problem) -> HTTPResponse {
+    private func handleCallback(_ page: Page) async throws -> HTTPResponse {
         let provider = try self.provider()
         let tokens: OpenIDProvider.Tokens
-        do throws(Problem) {
+        do {
             tokens = try await redeem(page)
         } catch {
             // Unauthenticated clients can get this far, and must not be able to fill the audit log.
@@ -94,7 +94,7 @@ struct PageRoutes: Sendable {
     }
 
     /// Exchanges the authorization code in the callback request for tokens.
-    private func redeem(_ page: Page) async throws(Problem) -> OpenIDProvider.Tokens {
+    private func redeem(_ page: Page) async throws -> OpenIDProvider.Tokens {
         let request = page.request
         if let error = request.parameter("error") {
             throw Problems.signIn.providerRefused(String(error.prefix(40)).sanitized)
@@ -118,7 +118,7 @@ struct PageRoutes: Sendable {
         sessions.site.url(for: page.request) + "/sso/callback"
     }
 
-    private func provider() throws(Problem) -> OpenIDProvider {
+    private func provider() throws -> OpenIDProvider {
         guard let provider = sessions.provider else {
             throw Problems.signIn.noSingleSignOn()
         }

@@ -22,11 +22,11 @@ struct SessionRoutes: Sendable {
                 of: SignInRequest.table.names
             ),
             Route(Endpoints.sessions, .signedIn, list),
-            Route(Endpoints.signOut, .signedIn) { request async throws(Problem) in
+            Route(Endpoints.signOut, .signedIn) { request in
                 let own = request.call.principal.session ?? "of this request"
                 return try await signOut(request.query.isEverywhere ? nil : own, request.call)
             },
-            Route(Endpoints.endSession, .signedIn) { request async throws(Problem) in
+            Route(Endpoints.endSession, .signedIn) { request in
                 try await signOut(request.path, request.call)
             },
             Route(Endpoints.linkSession, .signedIn, link),
@@ -48,7 +48,7 @@ struct SessionRoutes: Sendable {
 
     private func signIn(
         _ request: Request<SignInRequest>
-    ) async throws(Problem) -> Reply<CallerView> {
+    ) async throws -> Reply<CallerView> {
         let http = request.call.request
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
@@ -58,13 +58,13 @@ struct SessionRoutes: Sendable {
         )
     }
 
-    private func list(_ request: Request<Nothing>) async throws(Problem) -> SessionListing {
+    private func list(_ request: Request<Nothing>) async throws -> SessionListing {
         let login = try await sessions.accounts.state(of: try account(request.call)).login
         return Listing(all: login.views)
     }
 
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
-    private func signOut(_ id: String?, _ call: Call) async throws(Problem) -> Reply<Nothing> {
+    private func signOut(_ id: String?, _ call: Call) async throws -> Reply<Nothing> {
         let source = sessions.caller(of: call).source
         if id == nil || id != call.principal.session { try await requireAllRights(call) }
         try await sessions.accounts.signOut(try account(call), session: id, by: source)
@@ -76,7 +76,7 @@ struct SessionRoutes: Sendable {
     /// Creates a sign-in link for the caller's token.
     ///
     /// Sessions are refused: a stolen one could use a link to outlive its expiry or set a password.
-    private func link(_ request: Request<Nothing>) async throws(Problem) -> LinkView {
+    private func link(_ request: Request<Nothing>) async throws -> LinkView {
         let call = request.call
         // A user signs in by themselves.
         guard call.principal.personalTokenEnd == nil else {
@@ -90,24 +90,24 @@ struct SessionRoutes: Sendable {
         return LinkView { $0.link = sessions.site.link(code, for: call.request) }
     }
 
-    private func show(_ request: Request<Nothing>) async throws(Problem) -> CallerView {
+    private func show(_ request: Request<Nothing>) async throws -> CallerView {
         try await view(request.call.principal, in: request.call.tenant)
     }
 
     private func setProfile(
         _ request: Request<ProfileRequest>
-    ) async throws(Problem) -> CallerView {
+    ) async throws -> CallerView {
         let call = request.call
         try await requireAllRights(call)
         try await sessions.operations.users.setProfile(request.body, as: try user(call))
         return try await view(call.principal, in: call.tenant)
     }
 
-    private func setPassword(_ request: Request<PasswordRequest>) async throws(Problem) -> Nothing {
+    private func setPassword(_ request: Request<PasswordRequest>) async throws -> Nothing {
         let call = request.call
         let user = try user(call)
-        do throws(Problem) {
-            try await sessions.throttled(user.name, call.request) { () async throws(Problem) in
+        do {
+            try await sessions.throttled(user.name, call.request) {
                 try await sessions.accounts.changePassword(
                     of: user.source,
                     from: request.body.old,
@@ -122,7 +122,7 @@ struct SessionRoutes: Sendable {
     }
 
     /// Refuses a personal token that was limited to a role, and so is not to manage the account.
-    private func requireAllRights(_ call: Call) async throws(Problem) {
+    private func requireAllRights(_ call: Call) async throws {
         guard call.principal.personalTokenEnd != nil else { return }
         let tokens = try await sessions.accounts.state(of: try account(call)).login.tokens
         if let role = tokens.first(where: { $0.id == call.principal.session })?.role {
@@ -130,13 +130,13 @@ struct SessionRoutes: Sendable {
         }
     }
 
-    private func account(_ call: Call) throws(Problem) -> Account {
+    private func account(_ call: Call) throws -> Account {
         if let token = call.principal.token { return .token(token) }
         return .user(try user(call).name)
     }
 
     /// The caller, who must be a user; a token is rejected even if it has a user's name.
-    private func user(_ call: Call) throws(Problem) -> Caller {
+    private func user(_ call: Call) throws -> Caller {
         guard call.principal.token == nil, !call.principal.isMember else {
             throw Problems.signIn.tokenIsNotUser(call.principal.name)
         }
@@ -146,7 +146,7 @@ struct SessionRoutes: Sendable {
     private func view(
         _ principal: Principal,
         in tenant: String
-    ) async throws(Problem) -> CallerView {
+    ) async throws -> CallerView {
         var view = CallerView()
         view.name = principal.name
         view.kind = OpenEnum(principal.isMember ? .member : principal.token == nil ? .user : .token)
@@ -177,7 +177,7 @@ extension Route {
     /// This unauthenticated route, with a check of the body's size and `fields` before it is read.
     func checkingBody(of fields: [String]) -> Self {
         modified(self) {
-            $0.handler = { [handler] call async throws(Problem) in
+            $0.handler = { [handler] call in
                 guard call.request.body.count <= Self.anonymousBodyBytes else {
                     throw Problems.signIn.signInTooLarge(Self.anonymousBodyBytes)
                 }

@@ -13,10 +13,10 @@ extension Sessions {
         by tokens: OpenIDProvider.Tokens,
         of provider: OpenIDProvider,
         _ request: HTTPRequest
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         var source = self.source(Self.unknownUser, request, via: "single sign-on")
         var details: [String] = []
-        do throws(Problem) {
+        do {
             let claims = try await provider.claims(by: tokens, at: SystemClock.wall)
             source.name = claims.userName
             details = claims.details

@@ -83,7 +83,7 @@ package final class Sessions: Sendable {
     /// Authenticates `request` by its token, or else its cookie; with neither it is anonymous.
     ///
     /// - Throws: If the token or session is invalid, or another site forged the request.
-    package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
+    package func principal(of request: HTTPRequest) async throws -> Principal {
         let hasToken = request.header("authorization")?.lowercased().hasPrefix("bearer ") == true
         guard !hasToken, let cookie = request.sessionCookie else {
             return try await authorizer.principal(of: request)
@@ -97,7 +97,7 @@ package final class Sessions: Sendable {
     func principal(
         ofSession cookie: String,
         from address: String
-    ) async throws(Problem) -> Principal {
+    ) async throws -> Principal {
         let ended = Problems.signIn.sessionEnded()
         guard let secret = LoginSecret(cookie) else { throw ended }
         let state = try await accounts.state(of: secret.account)
@@ -126,7 +126,7 @@ package final class Sessions: Sendable {
     func open(
         by fields: SignInRequest,
         _ request: HTTPRequest
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         try request.requireSameOrigin(orNone: true)
         if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
             throw Problems.signIn.sessionNeedsHTTPS()
@@ -150,13 +150,13 @@ package final class Sessions: Sendable {
             throw Problems.signIn.credentialsMissing()
         }
         let user = source(name, request, via: "password")
-        return try await throttled(name, request) { () async throws(Problem) in
+        return try await throttled(name, request) {
             try await accounts.signIn(user, password: password, browser: browser)
         }
     }
 
     /// The name of the user or token; throws if the token is not valid.
-    func name(of account: Account, _ request: HTTPRequest) async throws(Problem) -> String {
+    func name(of account: Account, _ request: HTTPRequest) async throws -> String {
         switch account {
         case .user(let name): name
         case .token(let digest):
@@ -165,7 +165,7 @@ package final class Sessions: Sendable {
     }
 
     /// Throws if `address` has begun too many logins, each of which is a write to the store.
-    func admitLogin(from address: String) throws(Problem) {
+    func admitLogin(from address: String) throws {
         // With a new name each time, only the limit for the address applies.
         let wait = loginThrottle.withLock {
             $0.attempt(RequestID.random.text, from: address, at: SystemClock.monotonic)
@@ -177,8 +177,8 @@ package final class Sessions: Sendable {
     func throttled<Answer>(
         _ name: String,
         _ request: HTTPRequest,
-        _ attempt: () async throws(Problem) -> Answer
-    ) async throws(Problem) -> Answer {
+        _ attempt: () async throws -> Answer
+    ) async throws -> Answer {
         if let wait = throttle.withLock({
             $0.attempt(name, from: request.peer, at: SystemClock.monotonic)
         }) {

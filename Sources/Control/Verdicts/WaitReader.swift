@@ -22,7 +22,7 @@ package struct WaitReader {
     }
 
     /// The facts about those of `jobs` that exist and can be read.
-    package func waits(of jobs: some Sequence<UID>) async throws(Problem) -> [UID: JobWaits] {
+    package func waits(of jobs: some Sequence<UID>) async throws -> [UID: JobWaits] {
         var known: [UID: (name: ObjectKey, job: Job)] = [:]
         for uid in Set(jobs) {
             guard let record = try await replica.object(uid: uid), !record.isDeleted,
@@ -34,18 +34,18 @@ package struct WaitReader {
     }
 
     /// The facts about `job`, which need not have reached this member's copy of the job list.
-    package func waits(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobWaits? {
+    package func waits(of record: ObjectRecord, _ job: Job) async throws -> JobWaits? {
         try await waits(of: [record.uid: (record.key, job)])[record.uid]
     }
 
     /// The facts about those of `jobs` that the store has.
     package func waits(
         of jobs: [UID: (name: ObjectKey, job: Job)]
-    ) async throws(Problem) -> [UID: JobWaits] {
+    ) async throws -> [UID: JobWaits] {
         guard !jobs.isEmpty else { return [:] }
         let timed = jobs.filter { $1.job.spec.timers != nil }
         let query = ClaimQuery(jobs: Set(jobs.keys), timers: Set(timed.keys))
-        let dryRun = try await convertingErrors { try await store.dryRunClaims(query) }
+        let dryRun = try await store.dryRunClaims(query)
         var nodes = nodes
         nodes.holdReason = try await replica.hold()?.reason
         let present = Set(nodes.members.filter(\.isPresent).map(\.name))
@@ -72,27 +72,22 @@ package struct WaitReader {
         }
     }
 
-    private func hasSeveralTenants() async throws(Problem) -> Bool {
+    private func hasSeveralTenants() async throws -> Bool {
         func firstJob(after key: ObjectKey?) async throws -> ObjectKey? {
             try await replica.records(kind: .job, tenant: nil, after: key, limit: 1).first?.key
         }
-        return try await convertingErrors {
-            guard let first = try await firstJob(after: nil) else { return false }
-            let end = ObjectKey(tenant: first.tenant, kind: .job, name: "\u{10FFFF}")
-            return try await firstJob(after: end) != nil
-        }
+        guard let first = try await firstJob(after: nil) else { return false }
+        let end = ObjectKey(tenant: first.tenant, kind: .job, name: "\u{10FFFF}")
+        return try await firstJob(after: end) != nil
     }
 
     /// Adds the runs that take slots of `nodes`, or of their workers, to `facts`.
     private func readHolders(
         on nodes: Set<NodeName>,
         into facts: inout NodeFacts
-    ) async throws(Problem) {
-        let runs = try await convertingErrors {
-            var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
-            for node in nodes { runs += try await store.openRuns { $0.node = node } }
-            return runs
-        }
+    ) async throws {
+        var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
+        for node in nodes { runs += try await store.openRuns { $0.node = node } }
         for (job, runs) in Dictionary(grouping: runs, by: \.key.job) {
             let task = try await replica.jobSpec(of: job)?.task
             for run in runs {

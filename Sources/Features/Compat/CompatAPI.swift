@@ -24,7 +24,7 @@ package struct CompatAPI: Sendable {
         _ services: MemberServices,
         _ operations: Operations,
         logs: LogProxy,
-        admit: @escaping @Sendable (Call) throws(Problem) -> Void = { _ in }
+        admit: @escaping @Sendable (Call) throws -> Void = { _ in }
     ) {
         let keys = services.keys.keys
         let member = CompatMember(
@@ -61,7 +61,7 @@ package struct CompatAPI: Sendable {
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
         let rest = path.map(PercentCoding.decode)
         let call = CompatCall(request: request, open: open, path: rest, key: key)
-        do throws(Problem) {
+        do {
             let response = try await endpoint.respond(call)
             return response.reportingIgnored(call.tracker.ignoredFields(of: request))
         } catch { return endpoint.errorResponse(error) }

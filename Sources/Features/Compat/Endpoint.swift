@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// An implementation of another scheduler's protocol.
 protocol Endpoint: Sendable {
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse
+    func respond(_ call: CompatCall) async throws -> HTTPResponse
 
     /// Renders `problem` in the protocol's own error format.
     func errorResponse(_ problem: Problem) -> HTTPResponse
@@ -28,7 +28,7 @@ struct CompatCall: Sendable {
     var key: String?
     let tracker = IgnoredFieldTracker()
 
-    func document() throws(Problem) -> Value {
+    func document() throws -> Value {
         do throws(DocumentError) { return try JSON.parse(request.body) } catch {
             throw Problems.requests.bodyNotJSON("\(error)")
         }
@@ -81,19 +81,19 @@ struct CompatMember: Sendable {
     let logs: LogProxy
     let authorizer: Authorizer
     /// Applies the rate limit to a call, and throws if it is exceeded.
-    let admit: @Sendable (Call) throws(Problem) -> Void
+    let admit: @Sendable (Call) throws -> Void
 
     var client: MemberClient { logs.client }
     var registry: AppRegistry { operations.apps.registry }
 
     /// The job's first scheduled time after `now` that no pause covers.
-    func nextStart(of stored: StoredJob, after now: Instant) async throws(Problem) -> Instant? {
+    func nextStart(of stored: StoredJob, after now: Instant) async throws -> Instant? {
         let schedule = try await operations.editor.schedules.schedule(of: stored.record, stored.job)
         return stored.job.next(after: now, by: schedule)
     }
 
     /// Authenticates `call` by its key or bearer token; the caller acts in the token's tenant.
-    func caller(of call: CompatCall) async throws(Problem) -> Caller {
+    func caller(of call: CompatCall) async throws -> Caller {
         guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")
         else {
             throw Problems.compat.addressWithoutKey()
@@ -102,7 +102,7 @@ struct CompatMember: Sendable {
         let headers = [(name: "authorization", value: header)]
         let authRequest = HTTPRequest(method: "GET", path: "/", headers: headers, peer: peer)
         let principal = try await authorizer.principal(of: authRequest)
-        call.open.bind(to: principal, credential: header) { [authorizer] () async throws(Problem) in
+        call.open.bind(to: principal, credential: header) { [authorizer] in
             try await authorizer.principal(of: authRequest)
         }
         let tenant = principal.defaultTenant
@@ -112,7 +112,7 @@ struct CompatMember: Sendable {
     }
 
     /// Authenticates a call that needs read access to every job of the tenant.
-    func reader(of call: CompatCall) async throws(Problem) -> Caller {
+    func reader(of call: CompatCall) async throws -> Caller {
         let caller = try await caller(of: call)
         guard caller.role >= .reader, caller.app == nil else {
             throw Problems.compat.callBeyondApp()
@@ -121,16 +121,16 @@ struct CompatMember: Sendable {
     }
 
     /// The newest runs that fit `filter`.
-    func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+    func runs(_ filter: RunFilter) async throws -> [RunRecord] {
         try await operations.editor.tenancy.runs(filter)
     }
 
-    func runs(of job: UID, limit: Int) async throws(Problem) -> [RunRecord] {
+    func runs(of job: UID, limit: Int) async throws -> [RunRecord] {
         try await runs(.matching(job: job, limit: limit))
     }
 
     /// All runs of `tenant` that have not ended.
-    func openRuns(in tenant: String) async throws(Problem) -> [RunRecord] {
+    func openRuns(in tenant: String) async throws -> [RunRecord] {
         var filter = RunFilter.matching(tenant: tenant, states: [.open], limit: 1_000)
         var found: [RunRecord] = []
         repeat {

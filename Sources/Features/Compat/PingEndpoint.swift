@@ -25,7 +25,7 @@ struct PingEndpoint: Endpoint {
     private static let notFound = Problems.compat.pingNotFound()
     private static let malformed = Problems.compat.pingURLInvalid()
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws -> HTTPResponse {
         guard ["GET", "HEAD", "POST", "PUT"].contains(call.request.method) else {
             throw Problems.compat.pingMethodWrong()
         }
@@ -50,8 +50,8 @@ struct PingEndpoint: Endpoint {
     private func read(
         _ call: CompatCall,
         for name: String
-    ) async throws(Problem) -> (PingState.Signal, String) {
-        do throws(Problem) {
+    ) async throws -> (PingState.Signal, String) {
+        do {
             let signal = try Self.signal(call.path.dropFirst().first)
             guard let digits = call.parameter("rid").map(PingTask.digits) ?? "" else {
                 throw Problems.compat.pingUUIDInvalid()
@@ -77,7 +77,7 @@ struct PingEndpoint: Endpoint {
         return modified(response) { $0.headers += Self.headers }
     }
 
-    private static func signal(_ word: String?) throws(Problem) -> PingState.Signal {
+    private static func signal(_ word: String?) throws -> PingState.Signal {
         switch word {
         case nil: return .success
         case "start": return .start
@@ -90,7 +90,7 @@ struct PingEndpoint: Endpoint {
     }
 
     /// Looks up a job by its slug or, without a key, by its ping UUID, which is the credential.
-    private func job(named name: String, _ call: CompatCall) async throws(Problem) -> Target {
+    private func job(named name: String, _ call: CompatCall) async throws -> Target {
         guard call.key == nil else { return try await job(slug: name, call) }
         // The job's owner is unknown until the store is read, so the call counts as anonymous.
         try call.open.slot.acquire(for: .anonymous(address: call.request.peer))
@@ -102,7 +102,7 @@ struct PingEndpoint: Endpoint {
     }
 
     /// Authenticates the call and finds its ping job, creating a missing one if `create=1` is set.
-    private func job(slug written: String, _ call: CompatCall) async throws(Problem) -> Target {
+    private func job(slug written: String, _ call: CompatCall) async throws -> Target {
         guard
             ObjectKey.isValid(name: written)
                 || ObjectKey.isValid(name: "a" + written) && "_-".contains(written.prefix(1))

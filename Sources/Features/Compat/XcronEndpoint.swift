@@ -24,7 +24,7 @@ final class XcronEndpoint: Endpoint {
 
     init(member: CompatMember) { self.member = member }
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws -> HTTPResponse {
         let caller = try await member.reader(of: call)
         switch (call.request.method, call.path.joined(separator: "/")) {
         case ("POST", "xcron/createTask"):
@@ -70,7 +70,7 @@ final class XcronEndpoint: Endpoint {
         Problem(.badRequest, reason, extra: ["code": .of(code)])
     }
 
-    private static func body(of call: CompatCall) throws(Problem) -> Value {
+    private static func body(of call: CompatCall) throws -> Value {
         let body = ifValid { try JSON.parse(rounding: call.request.body).withLowercaseNames }
         guard let body, body.object != nil else {
             throw badRequest(1000, Problems.compat.xcronBodyMalformed())
@@ -84,7 +84,7 @@ final class XcronEndpoint: Endpoint {
     }
 
     /// Stores the task in `body` and returns its id; also starts a sweep of expired tasks if due.
-    private func create(_ body: Value, _ caller: Caller) async throws(Problem) -> String {
+    private func create(_ body: Value, _ caller: Caller) async throws -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
             throw Self.badRequest(1020, Problems.compat.xcronTypeInvalid())
         }
@@ -139,7 +139,7 @@ final class XcronEndpoint: Endpoint {
         XcronTimers(operations: member.operations, caller: caller)
     }
 
-    private static func id(in call: CompatCall) throws(Problem) -> XcronID {
+    private static func id(in call: CompatCall) throws -> XcronID {
         let given = call.parameter("task_id")
         call.tracker.markIgnored(ifValid { try body(of: call) }?.fields(besides: ["task_id"]) ?? [])
         let id = if let given { given } else { try body(of: call).text(at: "task_id") ?? "" }
@@ -148,14 +148,14 @@ final class XcronEndpoint: Endpoint {
     }
 
     /// The task's dedicated job, or `nil` if it has none.
-    private func job(_ id: XcronID, _ caller: Caller) async throws(Problem) -> ObjectRecord? {
-        do throws(Problem) {
+    private func job(_ id: XcronID, _ caller: Caller) async throws -> ObjectRecord? {
+        do {
             return try await member.operations.editor.job("xcron/" + id.text, tenant: caller.tenant)
                 .record
         } catch  where error.kind == .notFound { return nil }
     }
 
-    private func query(_ record: ObjectRecord) async throws(Problem) -> Value {
+    private func query(_ record: ObjectRecord) async throws -> Value {
         let original =
             try await member.operations.foreignJobs.originals(of: [record.key])[0]?.document ?? [:]
         let runs = try await member.runs(of: record.uid, limit: 1_000)

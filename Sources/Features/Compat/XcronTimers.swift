@@ -55,7 +55,7 @@ struct XcronTimers {
     let caller: Caller
 
     /// Creates a timer-backed task and returns its id, or `nil` if the task needs its own job.
-    func create(_ task: XcronTask, due: Int64, at now: Instant) async throws(Problem) -> String? {
+    func create(_ task: XcronTask, due: Int64, at now: Instant) async throws -> String? {
         var request = TimerRequest()
         request.at = Instant(unixSeconds: due)
         request.payload = task.body
@@ -82,7 +82,7 @@ struct XcronTimers {
     }
 
     /// The `queryTask` response for `id`.
-    func query(_ id: XcronID) async throws(Problem) -> Value {
+    func query(_ id: XcronID) async throws -> Value {
         let timer = try await timer(id)
         let extraParameters = timer.plan.data.parameters
         let body = JSON.parseIfValid(Array(timer.plan.data.payload.utf8)) ?? [:]
@@ -96,7 +96,7 @@ struct XcronTimers {
     }
 
     /// Prevents the task `id` from starting, and hides it from queries.
-    func delete(_ id: XcronID) async throws(Problem) {
+    func delete(_ id: XcronID) async throws {
         _ = try await timer(id)
         // Set the timer again first, because cancelling has no effect on a finished timer.
         var again = TimerRequest()
@@ -106,8 +106,8 @@ struct XcronTimers {
         _ = try await operations.timers.changeTimers(of: id.job, items, as: caller)
     }
 
-    private func timer(_ id: XcronID) async throws(Problem) -> TimerRecord {
-        do throws(Problem) {
+    private func timer(_ id: XcronID) async throws -> TimerRecord {
+        do {
             let timer = try await operations.timers.timer(id.text, of: id.job, as: caller)
             if timer.state != .cancelled, !timer.isStopped { return timer }
         } catch  where error.kind == .notFound {}
@@ -124,9 +124,9 @@ struct XcronTimers {
     private func ensureCreated(
         ofJob name: String,
         for task: XcronTask
-    ) async throws(Problem) -> Bool {
+    ) async throws -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
-        do throws(Problem) {
+        do {
             _ = try await operations.foreignJobs.putForeignJob(
                 name,
                 Self.spec(for: task),
@@ -141,7 +141,7 @@ struct XcronTimers {
         }
     }
 
-    private func url(ofJob name: String) async throws(Problem) -> String? {
+    private func url(ofJob name: String) async throws -> String? {
         let key = caller.job(name)
         return try await operations.foreignJobs.originals(of: [key])[0]?.document.text(at: "url")
     }

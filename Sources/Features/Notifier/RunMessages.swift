@@ -56,8 +56,8 @@ package struct RunMessages: Sendable {
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let validationError as ValidationError {
                 return (false, "nothing was sent: " + validationError.detail)
-            } catch let problem as Problem where problem.kind == .quota {
-                return (false, "nothing was sent: " + problem.detail)
+            } catch  where error.problem.kind == .quota {
+                return (false, "nothing was sent: " + error.problem.detail)
             } catch { await Task.pause(for: .seconds(1)) }
         }
         let withdrawal = Task { [ids] in try await log.withdraw(ids, of: job.tenant) }

@@ -103,7 +103,7 @@ struct MessageRelay: Sendable {
 
     /// The receiving side: decrypts a forwarded delivery and has this node's runner attempt it.
     var route: Route {
-        Route("POST", Self.path, .cluster, body: .bytes) { call async throws(Problem) in
+        Route("POST", Self.path, .cluster, body: .bytes) { call in
             guard let encrypted = ifValid({ try JSON.parse(call.request.body).string }),
                 let bytes = node.vault.open(encrypted, for: Self.path),
                 let value = ifValid({ try JSON.parse(bytes, limit: bytes.count) }),

@@ -39,7 +39,7 @@ struct NodeAPI: Sendable {
             .metrics { _, _ in await NodeMetrics.text(of: node) },
             .openAPI("The HTTP API of a node.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
-            Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.jobFeed, .role(.reader)) { request in
                 .other(
                     try await FeedResponse.make(for: request.call, feed: node.feed, kinds: [.job])
                 )
@@ -68,7 +68,7 @@ struct NodeAPI: Sendable {
     ) -> [Route] {
         typealias Read = @Sendable (Call, RunID, any LogReader) async throws -> HTTPResponse
         func route(_ name: String, _ read: @escaping Read) -> Route {
-            Route("GET", "\(path)/{id}/\(name)", .cluster) { call async throws(Problem) in
+            Route("GET", "\(path)/{id}/\(name)", .cluster) { call in
                 let run = RunID(call.capture("id"))
                 do {
                     if let restored = await node.restoredLogs.reader(of: run) {
@@ -86,7 +86,7 @@ struct NodeAPI: Sendable {
     }
 
     /// Runs the readiness checks, and throws unless all pass.
-    private func checks() async throws(Problem) -> [String] {
+    private func checks() async throws -> [String] {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isPassing }.map(\.name)
         guard failing.isEmpty else {
@@ -99,7 +99,7 @@ struct NodeAPI: Sendable {
     /// credential.
     private func callback(
         _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
-    ) async throws(Problem) -> Reply<Nothing> {
+    ) async throws -> Reply<Nothing> {
         let outcome: CallbackOutcome
         do throws(ValidationError) {
             outcome = try CallbackOutcome(body: request.call.request.body)

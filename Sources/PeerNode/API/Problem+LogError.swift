@@ -23,7 +23,7 @@ extension Route {
         at pattern: String,
         _ store: @escaping @Sendable (Call) async throws -> Value
     ) -> Route {
-        Route("POST", pattern, .cluster, body: .bytes) { call async throws(Problem) in
+        Route("POST", pattern, .cluster, body: .bytes) { call in
             do { return .json(try await store(call)) } catch {
                 throw error as? Problem ?? Problems.nodes.logsUnavailable("\(error)")
             }

@@ -27,15 +27,15 @@ final class WorkRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(Endpoints.pollWork, .worker) { [self] request async throws(Problem) in
+            Route(Endpoints.pollWork, .worker) { [self] request in
                 .other(try await poll(request.call))
             }
             .counted(as: .stream),
-            Route(Endpoints.reportWork, .worker) { [self] request async throws(Problem) in
+            Route(Endpoints.reportWork, .worker) { [self] request in
                 .other(try await report(request.call))
             },
             Route(Endpoints.declareJobs, .worker, declare),
-            Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
+            Route("POST", "/v1/member/work", .cluster) { [node] call in
                 let report = try WorkReport(forwarded: call.document())
                 return .json(await node.broker.handle(report, isDirect: false).response.value)
             },
@@ -46,7 +46,7 @@ final class WorkRoutes: Sendable {
         ]
     }
 
-    private func poll(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func poll(_ call: Call) async throws -> HTTPResponse {
         let poll = try WorkPoll(call.document(), tenant: call.tenant)
         try caller(call).requireWorkerAccess(of: poll.worker.app.name)
         return HTTPResponse(
@@ -57,7 +57,7 @@ final class WorkRoutes: Sendable {
     }
 
     /// Handles a worker's report, forwarding the items about other nodes' runs to those nodes.
-    private func report(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func report(_ call: Call) async throws -> HTTPResponse {
         guard call.request.body.count <= WorkReport.byteLimit else {
             throw Problems.nodes.reportTooLarge(call.request.body.count)
         }
@@ -162,7 +162,7 @@ final class WorkRoutes: Sendable {
     /// Applies the jobs that an app's code defines.
     private func declare(
         _ request: APIRequest<Nothing, DeclarationQuery, DeclarationRequest>
-    ) async throws(Problem) -> DeclarationView {
+    ) async throws -> DeclarationView {
         let call = request.call
         let app = request.query.app
         guard AppName.isValid(app) else {
@@ -219,7 +219,7 @@ final class WorkRoutes: Sendable {
     }
 
     /// Ends a run with an XXL-JOB executor's result, forwarded by the member that received it.
-    private func end(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func end(_ call: Call) async throws -> HTTPResponse {
         let body = try call.document()
         let outcome = CallbackOutcome(
             succeeded: body["succeeded"] == true,
@@ -228,7 +228,7 @@ final class WorkRoutes: Sendable {
         let (run, token) = (RunID(call.capture("id")), CallbackAddress.preauthenticated)
         let isKnown = await node.runner.callback(run, token: token, outcome: outcome)
         guard let isKnown else { throw Problems.nodes.runnerSilent() }
-        if !isKnown { try await Problem.translating { try await endLate(run, with: outcome) } }
+        if !isKnown { try await endLate(run, with: outcome) }
         return .json([:])
     }
 

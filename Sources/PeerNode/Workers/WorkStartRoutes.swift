@@ -20,7 +20,7 @@ struct WorkStartRoutes: Sendable {
 
     private func start(
         _ request: APIRequest<Nothing, Nothing, WorkStartRequest>
-    ) async throws(Problem) -> WorkStart {
+    ) async throws -> WorkStart {
         let pendingStart = try await node.operations.runs.startFromCode(
             request.body.job,
             parameters: request.body.parameters,
@@ -35,7 +35,7 @@ struct WorkStartRoutes: Sendable {
 
     private func result(
         _ request: APIRequest<Nothing, Nothing, WorkStart>
-    ) async throws(Problem) -> WorkResultView {
+    ) async throws -> WorkResultView {
         let progress = try await node.operations.runs.progress(
             of: request.body.job,
             at: request.body.scheduledTime,

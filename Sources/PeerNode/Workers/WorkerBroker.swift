@@ -65,7 +65,7 @@ actor WorkerBroker: EventLoopActor {
     /// Opens a long poll, first loading the tenant's drains (workers that may take no new runs).
     ///
     /// With `limit`, it ends after that time without waiting for the next periodic expiry.
-    func open(_ poll: WorkPoll, for limit: Duration? = nil) async throws(Problem) -> PollBody {
+    func open(_ poll: WorkPoll, for limit: Duration? = nil) async throws -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
             try await readDrains(of: poll.worker.app.tenant)
         }
@@ -109,7 +109,7 @@ actor WorkerBroker: EventLoopActor {
     func runsEnded(_ runs: [RunID]) { for run in runs { machine.remove(run) } }
 
     /// Throws if the reporting worker should use another node.
-    func admit(_ report: WorkReport) throws(Problem) {
+    func admit(_ report: WorkReport) throws {
         if let refusal = machine.refusal(of: report) { throw refusal }
     }
 
@@ -152,7 +152,7 @@ actor WorkerBroker: EventLoopActor {
     /// Answers the open polls with no offers, so that workers do not see a broken connection.
     func close() { for poll in polls.values { poll.finish() } }
 
-    private func readDrains(of tenant: String) async throws(Problem) {
+    private func readDrains(of tenant: String) async throws {
         let drained = try await registry.drained(in: tenant)
         if machine.drained.updateValue(drained, forKey: tenant) != drained { stepSoon() }
     }

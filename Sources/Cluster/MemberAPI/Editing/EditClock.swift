@@ -50,7 +50,7 @@ package struct EditClock: EditTime {
     /// Throws if this master's clock differs too much from those of most members.
     ///
     /// Call it before a store operation that would use the local clock without ``correction``.
-    package func requireAccurateClock() throws(Problem) {
+    package func requireAccurateClock() throws {
         let correction = correction
         guard correction.magnitude > ClockWatch.bound else { return }
         throw Problems.requests.masterClockOff(

@@ -19,7 +19,7 @@ package enum FeedResponse {
         for call: Call,
         feed: ChangeFeed,
         kinds: Set<ObjectKind>?
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         let since = try revision(call)
         let mode = try mode(call)
         let tenants = tenants(of: call, kinds: kinds)
@@ -48,7 +48,7 @@ package enum FeedResponse {
     /// The position to resume from: `Last-Event-ID` if valid, otherwise `since`.
     ///
     /// The header wins because an EventSource reconnects with its original URL.
-    static func position(_ call: Call) throws(Problem) -> FeedPosition? {
+    static func position(_ call: Call) throws -> FeedPosition? {
         let seen = call.request.header("last-event-id")
         if let position = seen.flatMap(FeedPosition.init) { return position }
         guard let text = call.request.parameter("since") ?? seen else { return nil }
@@ -59,10 +59,10 @@ package enum FeedResponse {
     }
 
     /// The revision of the job list to resume from; `nil` if the request gives no position.
-    static func revision(_ call: Call) throws(Problem) -> Revision? { try position(call)?.list }
+    static func revision(_ call: Call) throws -> Revision? { try position(call)?.list }
 
     /// Parses the `mode` parameter: `every`, which is the default, or `latest`.
-    static func mode(_ call: Call) throws(Problem) -> FeedMode {
+    static func mode(_ call: Call) throws -> FeedMode {
         guard let text = call.request.parameter("mode") else { return .every }
         guard let mode = FeedMode(rawValue: text) else {
             throw Problems.feeds.modeInvalid(text)

@@ -15,7 +15,7 @@ struct FeedTopics: Equatable, Sendable {
     private static let names = ManifestKind.allCases.map(\.plural) + ["runs", "skips", "nodes"]
 
     /// - Throws: A ``Problem`` that names the unknown topic.
-    init(_ names: [String]) throws(Problem) {
+    init(_ names: [String]) throws {
         for name in names {
             switch name {
             case "runs": hasRuns = true

@@ -41,7 +41,7 @@ package struct TopicFeed: Sendable {
     /// Serves `/v1/events`; without topics it streams only the job list, through ``FeedResponse``.
     ///
     /// - Throws: A refusal for unknown topics, and 410 for a position that is no longer kept.
-    func respond(_ call: Call, topics names: [String]) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: Call, topics names: [String]) async throws -> HTTPResponse {
         guard !names.isEmpty else {
             return try await FeedResponse.make(for: call, feed: feed, kinds: nil)
         }
@@ -65,7 +65,7 @@ package struct TopicFeed: Sendable {
         return FeedBody.response(form, body)
     }
 
-    private func requireRunEventSupport() throws(Problem) {
+    private func requireRunEventSupport() throws {
         let old = members().lacking(.runEvents).sorted { $0.name < $1.name }
         guard let first = old.first else { return }
         let names = old.map(\.name)
@@ -76,7 +76,7 @@ package struct TopicFeed: Sendable {
     private func start(
         _ since: FeedPosition?,
         _ topics: FeedTopics
-    ) async throws(Problem) -> FeedPosition {
+    ) async throws -> FeedPosition {
         var start = since ?? FeedPosition(list: .zero)
         guard topics.hasEvents else {
             (start.runs, start.delivered) = (nil, 0)

@@ -23,7 +23,7 @@ package struct LogBackup: Sendable {
         of run: RunRecord,
         rest: Range<Int64>? = nil,
         _ origin: LogProxy
-    ) async throws(Problem) {
+    ) async throws {
         // A dead node may have had thousands of runs.
         let (remote, page) = try await origin.locator.find(run, asksAbsentNode: false)
         self.run = run
@@ -43,7 +43,7 @@ package struct LogBackup: Sendable {
     }
 
     /// Reads the next page; call it at least once, and then until ``rest`` is empty.
-    package mutating func next() async throws(Problem) -> SavedLog {
+    package mutating func next() async throws -> SavedLog {
         let offset = rest.lowerBound
         do throws(LogError) {
             let page = try await remote.fetchPage(

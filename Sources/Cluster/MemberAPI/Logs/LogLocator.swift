@@ -28,7 +28,7 @@ struct LogLocator {
     /// Locates a readable log of `run`, and returns it with a minimal first page.
     ///
     /// Without `asksAbsentNode`, no time is spent on a node that has failed or left.
-    func find(_ run: RunRecord, asksAbsentNode: Bool = true) async throws(Problem) -> Found {
+    func find(_ run: RunRecord, asksAbsentNode: Bool = true) async throws -> Found {
         if run.values.isMarkedOutcome, case .nodeLoss(let lost) = run.cause {
             throw Problems.logs.logOfLateSuccess(run.id, lost)
         }
@@ -41,7 +41,7 @@ struct LogLocator {
         } catch {
             storeFailure = error
         }
-        do throws(Problem) {
+        do {
             return try await findOnNodes(run, asksAbsentNode: asksAbsentNode)
         } catch {
             if let storeFailure {
@@ -86,8 +86,7 @@ struct LogLocator {
     }
 
     /// Tries the node that ran `run` and then the copies, or the copies first if that node is down.
-    private func findOnNodes(_ run: RunRecord, asksAbsentNode: Bool) async throws(Problem) -> Found
-    {
+    private func findOnNodes(_ run: RunRecord, asksAbsentNode: Bool) async throws -> Found {
         let isAbsent = proxy.members().contains { $0.name == run.node && !$0.isPresent }
         var found: Found?
         if isAbsent {
@@ -96,7 +95,7 @@ struct LogLocator {
             if let found, found.page.isComplete || !asksAbsentNode { return found }
             guard asksAbsentNode else { throw Problems.logs.logNodeDown(run.id, run.node) }
         }
-        do throws(Problem) {
+        do {
             let own = try await originalLog(of: run)
             do throws(LogError) {
                 return (own, try await own.head(of: run.id, timeout: Self.timeout))
@@ -135,20 +134,19 @@ struct LogLocator {
     }
 
     /// The log on the node that ran `run`, located through gossip or the store's sessions.
-    private func originalLog(of run: RunRecord) async throws(Problem) -> RemoteLog {
+    private func originalLog(of run: RunRecord) async throws -> RemoteLog {
         let known = proxy.members().first { $0.name == run.node }
         if let known, known.isPresent { return remoteLog(of: run, at: known.httpAddress) }
-        let address = try await Problem.translating { () -> String? in
-            // Never call a removed host: that would send the current member token to its new owner.
-            let record = try await proxy.store.object(MemberDocument.key(of: run.node))
-            guard MemberRemoval(record) == nil else { return nil }
-            // A copy of a store also lists the ended sessions of the original's nodes.
-            let session = try await proxy.store.sessions().last {
-                $0.node.name == run.node && $0.isLive
-            }
-            return known?.httpAddress ?? session?.node.address
+        // Never call a removed host: that would send the current member token to its new owner.
+        let record = try await proxy.store.object(MemberDocument.key(of: run.node))
+        guard MemberRemoval(record) == nil else {
+            throw Problems.logs.logNodeGone(run.id, run.node)
         }
-        guard let address else {
+        // A copy of a store also lists the ended sessions of the original's nodes.
+        let session = try await proxy.store.sessions().last {
+            $0.node.name == run.node && $0.isLive
+        }
+        guard let address = known?.httpAddress ?? session?.node.address else {
             throw Problems.logs.logNodeGone(run.id, run.node)
         }
         return remoteLog(of: run, at: address)

@@ -14,7 +14,7 @@ extension LogProxy {
     package func unconfirmedEnd(
         of run: RunRecord,
         isLost: Bool
-    ) async throws(Problem)
+    ) async throws
         -> UnconfirmedEnd?
     {
         let task = isLost ? try await task(of: run) : nil
@@ -25,8 +25,8 @@ extension LogProxy {
     }
 
     /// The task that the run's job has now; `nil` if the job was deleted or is unreadable.
-    private func task(of run: RunRecord) async throws(Problem) -> TaskSpec? {
-        let record = try await Problem.translating { try await store.object(run.name) }
+    private func task(of run: RunRecord) async throws -> TaskSpec? {
+        let record = try await store.object(run.name)
         guard let record, record.uid == run.key.job else { return nil }
         return JobDocument.salvage(record.body)?.job.spec.task
     }

@@ -39,7 +39,7 @@ package struct LogProxy: Sendable {
 
     /// The run whose id is in the path; throws 404 if it belongs to another tenant, or to a job
     /// that the caller's app token may not access.
-    package func run(of call: Call) async throws(Problem) -> RunRecord {
+    package func run(of call: Call) async throws -> RunRecord {
         let id = RunID(call.capture("id").uppercased())
         guard let run = try await Tenancy(store).run(id, of: call.tenant),
             call.filter.admits(run.name.name)
@@ -51,7 +51,7 @@ package struct LogProxy: Sendable {
     ///
     /// If that run did nothing because an earlier run, declared lost, had completed the work, the
     /// earlier run is returned.
-    func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
+    func runWithLog(of call: Call) async throws -> RunRecord {
         let requested = try await run(of: call)
         guard let reason = requested.ending.details?.reason,
             reason.code == Reasons.endings.doneByLostRun.code,

@@ -39,7 +39,7 @@ struct LogReadOptions {
 
 extension LogSearchOptions {
     /// - Throws: ``Problem`` if the search string is empty or too long.
-    package init(_ query: LogSearchQuery) throws(Problem) {
+    package init(_ query: LogSearchQuery) throws {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {
             throw Problems.logs.logSearchInvalid(Self.textLimit)
         }

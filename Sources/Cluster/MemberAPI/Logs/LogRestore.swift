@@ -19,7 +19,7 @@ package struct LogRestore: Sendable {
     /// Targets the nodes that are currently alive.
     ///
     /// - Throws: ``Problem`` if no node is alive.
-    package init(_ proxy: LogProxy) throws(Problem) {
+    package init(_ proxy: LogProxy) throws {
         self.proxy = proxy
         nodes = proxy.members().aliveNodes
         guard !nodes.isEmpty else {
@@ -30,7 +30,7 @@ package struct LogRestore: Sendable {
     /// Returns once the nodes have stored `logs`; resending the same pages changes nothing.
     ///
     /// - Throws: A ``Problem`` that names the node that failed, and why.
-    package func send(_ logs: [SavedLog]) async throws(Problem) {
+    package func send(_ logs: [SavedLog]) async throws {
         let names = nodes.map(\.name)
         var shares: [NodeName: [Value]] = [:]
         for (former, logs) in Dictionary(grouping: logs, by: \.node) {

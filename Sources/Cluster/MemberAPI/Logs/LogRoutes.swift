@@ -22,7 +22,7 @@ package struct LogRoutes: Sendable {
 
     private func log(
         _ request: APIRequest<RunID, LogQuery, Nothing>
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         let run = try await proxy.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
         let (remote, page) = try await proxy.locator.find(run)
@@ -89,7 +89,7 @@ package struct LogRoutes: Sendable {
 
     private func search(
         _ request: APIRequest<RunID, LogSearchQuery, Nothing>
-    ) async throws(Problem) -> LogHitsView {
+    ) async throws -> LogHitsView {
         let run = try await proxy.runWithLog(of: request.call)
         let options = try LogSearchOptions(request.query)
         let remote = try await proxy.locator.find(run).log

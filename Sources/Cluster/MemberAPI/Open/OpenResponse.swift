@@ -14,7 +14,7 @@ package final class OpenResponse: Sendable {
     private struct Grant {
         let principal: Principal
         let credential: String
-        let identify: @Sendable () async throws(Problem) -> Principal
+        let identify: @Sendable () async throws -> Principal
     }
 
     private struct State {
@@ -53,7 +53,7 @@ package final class OpenResponse: Sendable {
     package func bind(
         to principal: Principal,
         credential: String,
-        identify: @escaping @Sendable () async throws(Problem) -> Principal
+        identify: @escaping @Sendable () async throws -> Principal
     ) {
         let grant = Grant(principal: principal, credential: credential, identify: identify)
         let isFirst = state.withLock { state in
@@ -120,7 +120,7 @@ package final class OpenResponse: Sendable {
     /// Authenticates the caller again.
     func authState() async -> AuthState {
         guard let grant = state.withLock({ $0.grant }) else { return .unknown }
-        do throws(Problem) {
+        do {
             return .signedIn(try await grant.identify())
         } catch {
             return error.kind == .notSignedIn ? .signedOut : .unknown

@@ -63,16 +63,16 @@ package final class ConnectionShares: Sendable {
     func guarding(_ route: Route) -> Route {
         guard route.share != .none else { return route }
         var guarded = route
-        guarded.handler = { call async throws(Problem) in try await self.respond(call, by: route) }
+        guarded.handler = { call in try await self.respond(call, by: route) }
         return guarded
     }
 
-    private func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+    private func respond(_ call: Call, by route: Route) async throws -> HTTPResponse {
         guard let use = Self.use(of: call, by: route) else { return try await route.handler(call) }
         let party = ShareParty(of: call, by: route)
         var slot = try acquire(use, for: party)
         var response: HTTPResponse
-        do throws(Problem) { response = try await route.handler(call) } catch {
+        do { response = try await route.handler(call) } catch {
             slot.release()
             throw error
         }
@@ -82,7 +82,7 @@ package final class ConnectionShares: Sendable {
         }
         if use == .request {
             slot.release()
-            do throws(Problem) { slot = try acquire(.stream, for: party) } catch {
+            do { slot = try acquire(.stream, for: party) } catch {
                 stream.cancel()
                 throw error
             }
@@ -100,7 +100,7 @@ package final class ConnectionShares: Sendable {
     }
 
     /// Acquires a slot for `party`; throws if its share is used up.
-    func acquire(_ use: Use, for party: ShareParty) throws(Problem) -> Slot {
+    func acquire(_ use: Use, for party: ShareParty) throws -> Slot {
         let holder = party.holder
         guard let exceeded = tables.withLock({ $0[use]?.acquire(for: holder) }) else {
             return Slot { self.tables.withLock { $0[use]?.release(for: holder) } }

@@ -16,7 +16,7 @@ package final class RequestSlot: Sendable {
     /// that it already holds.
     ///
     /// - Throws: ``Problem`` if that share is used up.
-    package func acquire(for party: ShareParty) throws(Problem) {
+    package func acquire(for party: ShareParty) throws {
         release()
         let taken = try shares.acquire(.request, for: party)
         slot.withLock { $0 = taken }

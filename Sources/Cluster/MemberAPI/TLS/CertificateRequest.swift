@@ -44,7 +44,7 @@ package struct CertificateRequest: Sendable {
 
 extension CertificateRequest {
     /// Parses and validates the request that a member sent.
-    package init(_ value: Value) throws(Problem) {
+    package init(_ value: Value) throws {
         let hosts = (value["hosts"]?.array ?? []).compactMap(\.string)
         guard let name = value["name"]?.string, ObjectKey.isValid(name: name),
             let key = value["public_key"]?.string, key.utf8.count <= 4_096,

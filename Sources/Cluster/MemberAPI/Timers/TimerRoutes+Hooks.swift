@@ -13,7 +13,7 @@ extension TimerRoutes {
     /// Sets a timer for the delivery, unless the job ignores it or has already received it.
     func receiveWebhook(
         _ request: APIRequest<HookPath, Nothing, Nothing>
-    ) async throws(Problem) -> Reply<HookView> {
+    ) async throws -> Reply<HookView> {
         let sent = request.call.request
         let delivery = HookDelivery(headers: sent.headers, body: sent.body)
         let view = try await operations.timers.deliver(delivery, to: request.path.job)
@@ -22,7 +22,7 @@ extension TimerRoutes {
 
     func listDeliveries(
         _ request: APIRequest<String, DeliveriesQuery, Nothing>
-    ) async throws(Problem) -> DeliveryListing {
+    ) async throws -> DeliveryListing {
         let job = try await operations.timers.jobOfTimers(request.path, as: caller(request.call))
         let log = try await operations.deliveries.log(of: job)
         var more = DeliveryCounts()

@@ -82,7 +82,7 @@ package struct TimerRoutes: Sendable {
         _ items: [TimerItem],
         of job: String,
         _ call: Call
-    ) async throws(Problem) -> [TimerChangeView] {
+    ) async throws -> [TimerChangeView] {
         let idempotencyHash = call.request.header("idempotency-key").map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
@@ -137,10 +137,10 @@ package struct TimerRoutes: Sendable {
         _ path: TimerPath,
         _ call: Call,
         _ request: TimerRequest = TimerRequest()
-    ) async throws(Problem) -> TimerChangeView {
+    ) async throws -> TimerChangeView {
         let item = TimerItem(operation, path.key, request)
         let view: TimerChangeView
-        do throws(Problem) {
+        do {
             view = try await change([item], of: path.job, call)[0]
         } catch { throw error.rebased(from: "#/items/0", to: "#") }
         let refusals = Problems.timers
@@ -169,7 +169,7 @@ package struct TimerRoutes: Sendable {
 
     private func show(
         _ request: APIRequest<TimerPath, Nothing, Nothing>
-    ) async throws(Problem) -> TimerView {
+    ) async throws -> TimerView {
         let caller = caller(request.call)
         let path = request.path
         let timer = try await operations.timers.timer(path.key, of: path.job, as: caller)
@@ -195,7 +195,7 @@ package struct TimerRoutes: Sendable {
 
     private func list(
         _ request: APIRequest<String, TimersQuery, Nothing>
-    ) async throws(Problem) -> TimerListing {
+    ) async throws -> TimerListing {
         let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: request.path)
         let job = try await operations.timers.jobOfTimers(key.name, as: caller(request.call))
         let counts = try await operations.editor.timerSummary().jobs[job]?.counts ?? [:]
@@ -249,7 +249,7 @@ private struct TimerCursor {
         position = timer.position
     }
 
-    init(_ text: String) throws(Problem) {
+    init(_ text: String) throws {
         let numbers = text.split(separator: ".").compactMap { Int64($0) }
         guard numbers.count == 3, let state = TimerState(code: numbers[0]) else {
             throw .invalidCursor(text)

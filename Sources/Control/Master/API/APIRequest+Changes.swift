@@ -10,19 +10,19 @@ extension APIRequest {
     var tenant: String { call.tenant }
 
     /// The precondition in `If-Match` and `If-None-Match`.
-    func expectation() throws(Problem) -> ObjectExpectation {
+    func expectation() throws -> ObjectExpectation {
         try Conditions(call.request).expectation
     }
 
     /// The precondition of a change that must name the version it is based on.
-    func requiredExpectation() throws(Problem) -> ObjectExpectation {
+    func requiredExpectation() throws -> ObjectExpectation {
         let conditions = try Conditions(call.request)
         guard !conditions.isUnconditional else { throw Problems.routes.versionNeeded() }
         return conditions.expectation
     }
 
     /// Whether this is a dry run or a real change, with the change's request ID.
-    func intent() throws(Problem) -> Intent where Query == DryRunQuery {
+    func intent() throws -> Intent where Query == DryRunQuery {
         query.isDryRun ? .dryRun : .change(try call.requestID())
     }
 
@@ -39,8 +39,8 @@ extension APIRequest {
         try call.checkTenant(body.tenant)
         do {
             return try await write(expectation)
-        } catch let problem as Problem {
-            throw problem.naming(headersFor: key(kind))
+        } catch {
+            throw error.problem.naming(headersFor: key(kind))
         }
     }
 

@@ -28,11 +28,11 @@ struct ApplyRoutes: RouteGroup {
 
     private func apply(
         _ request: APIRequest<Nothing, ApplyQuery, ApplyRequest>
-    ) async throws(Problem) -> Reply<AppliedView> {
+    ) async throws -> Reply<AppliedView> {
         let query = request.query
         guard let manifests = request.body.manifests else { throw .noManifests }
         let applied: AppliedManifests
-        do throws(Problem) {
+        do {
             applied = try await operations.manifests.apply(
                 manifests,
                 pruning: query.pruned,

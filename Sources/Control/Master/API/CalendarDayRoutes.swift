@@ -62,7 +62,7 @@ struct CalendarDayRoutes: RouteGroup {
         CivilDate(daysSinceEpoch: master.clock.now.unixSeconds / 86_400)
     }
 
-    private func fetch(_ url: String, for principal: Principal) async throws(Problem) -> [UInt8] {
+    private func fetch(_ url: String, for principal: Principal) async throws -> [UInt8] {
         var call = HTTPCall(
             method: "GET",
             url: url.replacing(/^webcal:/, with: "https:"),

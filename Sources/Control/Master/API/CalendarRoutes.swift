@@ -80,7 +80,7 @@ struct CalendarRoutes: RouteGroup {
     private func view(
         _ record: ObjectRecord,
         _ filter: AppFilter
-    ) async throws(Problem) -> CalendarView {
+    ) async throws -> CalendarView {
         var view = CalendarView(record)
         let users = try await master.calendars.jobs(using: record.key)
         view.status = CalendarView.Status(usedBy: users.map(\.name).filter(filter.admits))
@@ -92,7 +92,7 @@ struct CalendarRoutes: RouteGroup {
     private func reply(
         with calendar: WrittenObject,
         _ query: DryRunQuery
-    ) async throws(Problem) -> Reply<CalendarView> {
+    ) async throws -> Reply<CalendarView> {
         var view = try await view(calendar.record, .all)
         view.isDryRun = query.isDryRun
         return .changed(

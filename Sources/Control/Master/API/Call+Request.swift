@@ -8,7 +8,7 @@ internal import Vocabulary
 
 extension Call {
     /// Refuses a body whose tenant differs from the request's.
-    func checkTenant(_ named: String?) throws(Problem) {
+    func checkTenant(_ named: String?) throws {
         guard let named, named != tenant else { return }
         throw Problems.routes.tenantDiffers(named, tenant).at(
             "#/tenant",
@@ -19,7 +19,7 @@ extension Call {
 
 extension MasterContext {
     /// Waits up to 5 s for `Rota-Min-Revision`, so that a client can read what it has just written.
-    func waitForMinRevision(of call: Call) async throws(Problem) {
+    func waitForMinRevision(of call: Call) async throws {
         guard let text = call.request.header("rota-min-revision") else { return }
         guard let wanted = Revision(text) else {
             throw Problems.routes.minRevisionInvalid(text)

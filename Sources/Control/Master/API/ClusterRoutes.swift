@@ -16,12 +16,12 @@ struct ClusterRoutes: RouteGroup {
 
     var routes: [Route] {
         Route.health
-        Route.readiness { () async throws(Problem) in
-            _ = try await master.withStore { try await $0.pulse() }
+        Route.readiness {
+            _ = try await master.store.pulse()
             return ["store", "list"]
         }
         Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none)
-        Route.metrics { call, query async throws(Problem) in
+        Route.metrics { call, query in
             try await MasterMetrics.text(of: master, for: call, jobs: query.terms)
         }
         Route(Endpoints.index, .role(.reader)) { _ in index }
@@ -41,11 +41,11 @@ struct ClusterRoutes: RouteGroup {
         return index
     }
 
-    private func cluster(for call: Call) async throws(Problem) -> ClusterView {
+    private func cluster(for call: Call) async throws -> ClusterView {
         let tenant = call.listedTenant
         let members = try await master.allMembers()
         let head = await master.replica.position()
-        let timers = try await master.withStore { try await $0.openTimerRuns(in: tenant) }
+        let timers = try await master.store.openTimerRuns(in: tenant)
         let running = (try await master.openRuns(in: tenant) + timers).filter {
             call.filter.admits($0.name.name)
         }

@@ -25,7 +25,7 @@ struct IdempotencyKeys {
     let master: MasterContext
     private var ledger: Ledger { Ledger(master.store) }
 
-    func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: Call, by route: Route) async throws -> HTTPResponse {
         // Nothing derived from a password may be stored, except its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isDryRun,
             call.idempotencyKey != nil,
@@ -41,7 +41,7 @@ struct IdempotencyKeys {
         let plain = Value.string(Hashing.digest(call.request.body).description)
         let present = master.members.filter(\.isPresent)
         let body = present.lacking(.storedSecrets).isEmpty ? salted : plain
-        let isFirst = try await Ledger.retrying { () async throws(Problem) in
+        let isFirst = try await Ledger.retrying {
             let seen = try await ledger.values(keys).values
             guard seen.allSatisfy({ $0 == salted || $0 == plain }) else {
                 throw Problems.routes.idempotencyKeyReused()
@@ -53,7 +53,7 @@ struct IdempotencyKeys {
             )
             return true
         }
-        do throws(Problem) {
+        do {
             guard route.savesResponses else { return try await route.handler(call) }
             return try await respondOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
@@ -75,7 +75,7 @@ struct IdempotencyKeys {
         by route: Route,
         under keys: [String],
         isFirst: Bool
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         // Names are not unique, and the response may hold data only this credential may see.
         let credential = call.principal.token ?? call.principal.session ?? ""
         let query = call.request.query.map { "\($0.name)=\($0.value)" }.sorted()
@@ -89,7 +89,7 @@ struct IdempotencyKeys {
             }
             return response
         }
-        do throws(Problem) {
+        do {
             let response = try await route.handler(call)
             await save(SavedResponse.encrypt(response, for: context, in: vault), under: keys[0])
             return response
@@ -102,9 +102,9 @@ struct IdempotencyKeys {
     /// Returns the saved response, or `nil` once this master may handle the request.
     ///
     /// While a master handles it, the response's key holds the time at which it began.
-    private func awaitTurn(under keys: [String], isFirst: Bool) async throws(Problem) -> Value? {
+    private func awaitTurn(under keys: [String], isFirst: Bool) async throws -> Value? {
         let deadline = SystemClock.monotonic + Self.longestWait
-        return try await Ledger.retrying { () async throws(Problem) in
+        return try await Ledger.retrying {
             var seen = try await ledger.values(keys)
             while seen.values.contains(where: isInProgress), SystemClock.monotonic < deadline {
                 guard await Task.pause(for: .milliseconds(100)) else {
@@ -131,7 +131,7 @@ struct IdempotencyKeys {
 
     /// Saves the response; `nil` clears the key, so that a retry can execute the request.
     private func save(_ response: Value?, under key: String) async {
-        do throws(Problem) {
+        do {
             // A slow attempt may find that another attempt has already saved its response.
             let present = try await ledger.values([key])[key]
             guard present?.string == nil else { return }

@@ -30,7 +30,7 @@ struct ImportRoutes: RouteGroup {
         Route(Endpoints.convertManifest, .signedIn) { $0.body }
     }
 
-    private func plan(_ request: CrontabRequest) throws(Problem) -> CrontabPlan {
+    private func plan(_ request: CrontabRequest) throws -> CrontabPlan {
         guard let text = request.text else {
             throw .field("text", Problems.routes.crontabMissing())
         }
@@ -57,7 +57,7 @@ struct ImportRoutes: RouteGroup {
     }
 
     /// The existing jobs that an earlier import of this crontab may have created.
-    private func jobs(like plan: CrontabPlan, _ call: Call) async throws(Problem) -> [Value] {
+    private func jobs(like plan: CrontabPlan, _ call: Call) async throws -> [Value] {
         let matches = EarlierImport.matcher(for: plan.jobs)
         let names = Set(plan.jobs.map(\.name))
         var jobs: [Value] = []

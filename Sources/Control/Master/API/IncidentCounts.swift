@@ -20,7 +20,7 @@ struct IncidentCounts: Sendable {
         _ master: MasterContext,
         of tenant: String?,
         within filter: AppFilter
-    ) async throws(Problem) {
+    ) async throws {
         deliveries = try await master.operations.deliveries.counts(in: tenant).filter {
             filter.admits($0.key.name)
         }

@@ -23,7 +23,7 @@ struct JobMetrics: Sendable {
         matching terms: JobQuery,
         in tenant: String?,
         within filter: AppFilter
-    ) async throws(Problem) {
+    ) async throws {
         var sample = JobSample(limit: Metric.jobLimit)
         try await master.forEachJob(matching: terms, in: tenant, within: filter) {
             if $0.job.isScheduled { sample.add($0.job) }
@@ -35,9 +35,7 @@ struct JobMetrics: Sendable {
         lastRuns = try await master.lastRuns(of: [
             Dictionary(jobs.map { ($0.uid.text, $0) }) { first, _ in first }
         ])
-        successes = try await master.withStore { _ in
-            try await master.lastRuns.successes(of: jobs.map(\.uid), at: now)
-        }
+        successes = try await master.lastRuns.successes(of: jobs.map(\.uid), at: now)
     }
 
     /// Adds the samples to `page`; a job without a success gets 0, so that a rule can find it.

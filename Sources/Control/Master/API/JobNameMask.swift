@@ -19,7 +19,7 @@ struct JobNameMask {
     private let hidden: Set<String>
 
     /// Returns `nil` if the caller sees all jobs of the tenant.
-    init?(_ master: MasterContext, for call: Call) async throws(Problem) {
+    init?(_ master: MasterContext, for call: Call) async throws {
         guard call.filter.isLimited else { return nil }
         var names = try await master.openRuns(in: call.tenant).map(\.name.name)
         names += try await master.jobs(in: call.tenant, within: .all).map(\.key.name)
@@ -39,7 +39,7 @@ struct JobNameMask {
         to problem: Problem,
         _ master: MasterContext,
         for call: Call
-    ) async throws(Problem) -> Problem {
+    ) async throws -> Problem {
         let request = call.request
         let given =
             [String(decoding: request.body, as: UTF8.self)] + Array(call.captures.values)

@@ -46,7 +46,7 @@ struct KeyRoutes: RouteGroup {
     /// Adds a random key to the key ring, or returns the key that is already waiting to be used.
     private func add(
         _ request: APIRequest<Nothing, Nothing, KeyRequest>
-    ) async throws(Problem) -> Reply<ChangedKeyView> {
+    ) async throws -> Reply<ChangedKeyView> {
         let call = request.call
         let forgetting = request.body.excluded
         let alive = master.members.filter(\.isPresent).map(\.name)
@@ -73,7 +73,7 @@ struct KeyRoutes: RouteGroup {
     /// Makes a key the one that members encrypt with, provided that every live member has it.
     private func use(
         _ request: APIRequest<String, Nothing, EmptyRequest>
-    ) async throws(Problem) -> ChangedKeyView {
+    ) async throws -> ChangedKeyView {
         let call = request.call
         let id = try key(request.path)
         let ring = try await master.changeKeys { ring throws(KeyRingError) in
@@ -100,7 +100,7 @@ struct KeyRoutes: RouteGroup {
     /// Removes a key, provided that every live member confirms that it encrypts with another.
     private func remove(
         _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> RemovedKeyView {
+    ) async throws -> RemovedKeyView {
         let call = request.call
         let id = try key(request.path)
         // First check for errors that don't depend on which members encrypt with the key.
@@ -128,7 +128,7 @@ struct KeyRoutes: RouteGroup {
         return view
     }
 
-    private func response(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {
+    private func response(_ id: KeyID, _ ring: KeyRing) throws -> ChangedKeyView {
         guard let entry = ring[id] else { throw Problems.hosts.noSuchKey("\(id)", nil) }
         return Self.view(entry, ring, isNew: false)
     }
@@ -142,7 +142,7 @@ struct KeyRoutes: RouteGroup {
         return view
     }
 
-    private func key(_ text: String) throws(Problem) -> KeyID {
+    private func key(_ text: String) throws -> KeyID {
         guard let number = UInt8(text), number > 0 else {
             throw Problems.hosts.keyNumberInvalid(text)
         }
@@ -164,7 +164,7 @@ extension MasterContext {
     /// Calls the key manager, converting its errors to `Problem`.
     func withKeys(
         _ body: (KeyManager) async throws(KeyChangeError) -> KeyRing
-    ) async throws(Problem) -> KeyRing {
+    ) async throws -> KeyRing {
         do { return try await body(keys) } catch { throw Problem(error) }
     }
 
@@ -172,7 +172,7 @@ extension MasterContext {
     func changeKeys(
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
-    ) async throws(Problem) -> KeyRing {
+    ) async throws -> KeyRing {
         do { return try await keys.change(audit: audit, change) } catch { throw Problem(error) }
     }
 }

@@ -77,9 +77,9 @@ enum MasterAPI {
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
             guard route.access != .open else { return route }
             var guarded = route
-            guarded.handler = { call async throws(Problem) in
+            guarded.handler = { call in
                 try master.limiter.admit(call, route.access)
-                do throws(Problem) {
+                do {
                     return try await IdempotencyKeys(master: master).respond(call, by: route)
                 } catch  where error.kind.status < 500 && call.filter.isLimited {
                     throw try await JobNameMask.applied(to: error, master, for: call)

@@ -21,7 +21,7 @@ enum MasterMetrics {
         of master: MasterContext,
         for call: Call,
         jobs filter: String
-    ) async throws(Problem) -> String {
+    ) async throws -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
         let app = call.filter.app ?? "*"
         let terms = try JobQuery(filter, at: master.clock.now)

@@ -14,7 +14,7 @@ struct NodeRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.nodes, .role(.reader)) { request in
-            let sessions = try await master.withStore { try await $0.sessionsCountingTimers() }
+            let sessions = try await master.store.sessionsCountingTimers()
             let snapshot = await MemberSnapshot(master)
             let members = snapshot.views(
                 of: try await master.allMembers(),
@@ -55,7 +55,7 @@ struct NodeRoutes: RouteGroup {
     private func setHold(
         reason: String?,
         as caller: Caller
-    ) async throws(Problem) -> Reply<HoldView> {
+    ) async throws -> Reply<HoldView> {
         var view = HoldView()
         view.isHeld = reason != nil
         view.revision = try await operations.holds.set(reason: reason, as: caller)
@@ -66,7 +66,7 @@ struct NodeRoutes: RouteGroup {
     private func change<Body>(
         _ request: APIRequest<NodeName, DryRunQuery, Body>,
         to drain: DrainRequest?
-    ) async throws(Problem) -> Reply<DrainView> {
+    ) async throws -> Reply<DrainView> {
         var view = DrainView()
         view.name = request.path
         view.isDraining = drain != nil

@@ -13,7 +13,7 @@ struct ObjectRoutes<View: Payload>: RouteGroup {
     let master: MasterContext
     let endpoints: ObjectEndpoints<View>
     /// Builds one view for each record; the records belong to one tenant.
-    let views: @Sendable ([ObjectRecord]) async throws(Problem) -> [View]
+    let views: @Sendable ([ObjectRecord]) async throws -> [View]
 
     var routes: [Route] {
         Route(endpoints.list, .role(.reader)) { request in

@@ -43,29 +43,25 @@ struct PendingStartRoutes: RouteGroup {
     /// Lists a job's pending starts by scheduled time, or a tenant's by earliest start.
     private func list(
         _ request: APIRequest<Nothing, TriggersQuery, Nothing>
-    ) async throws(Problem) -> TriggerListing {
+    ) async throws -> TriggerListing {
         let limit = request.query.limit ?? 100
         let found: PendingStartPage
         if let name = request.query.job {
             let key = ObjectKey(tenant: request.tenant, kind: .job, name: name)
             let job = try await master.editor.record(key).uid
-            let all = try await master.withStore { try await $0.pendingStarts(of: job) }
+            let all = try await master.store.pendingStarts(of: job)
             found = PendingStartPage(all, limit: limit)
         } else if request.call.filter.isLimited {
             let own = try await master.jobs(in: request.tenant, within: request.call.filter)
-            found = try await master.withStore { store in
-                let waiting = try await store.startOutlook(perJob: 0).waitingJobs
-                var all: [PendingStart] = []
-                for job in own where waiting.contains(job.uid) {
-                    all += try await store.pendingStarts(of: job.uid)
-                }
-                return PendingStartPage(all.sorted { $0.notBefore < $1.notBefore }, limit: limit)
+            let waiting = try await master.store.startOutlook(perJob: 0).waitingJobs
+            var all: [PendingStart] = []
+            for job in own where waiting.contains(job.uid) {
+                all += try await master.store.pendingStarts(of: job.uid)
             }
+            found = PendingStartPage(all.sorted { $0.notBefore < $1.notBefore }, limit: limit)
         } else {
             let filter = PendingStartFilter.tenant(request.call.listedTenant)
-            found = try await master.withStore {
-                try await $0.pendingStarts(filter, limit: limit)
-            }
+            found = try await master.store.pendingStarts(filter, limit: limit)
         }
         var page = ListPage<Encoded<TriggerView>>(limit: limit)
         for view in try await master.views(of: found.pendingStarts, for: caller(request)) {
@@ -97,7 +93,7 @@ extension MasterContext {
     func views(
         of starts: [PendingStart],
         for caller: Caller?
-    ) async throws(Problem) -> [TriggerView] {
+    ) async throws -> [TriggerView] {
         let waits = try await waitReader(for: caller).waits(of: starts.map(\.key.job))
         return starts.map { start in
             let reason = waits[start.key.job]?.diagnosis(of: .start(start)).reason
@@ -109,7 +105,7 @@ extension MasterContext {
     ///
     /// For a time `later`, only a pause is known. `build` is that of one timer in question.
     func wait(ofTimersOf job: ObjectKey, at later: Instant?, build: Int) async -> Reason? {
-        do throws(Problem) {
+        do {
             guard let record = try await replica.object(job), let job = record.validJob else {
                 return nil
             }

@@ -34,7 +34,7 @@ final class RateLimiter: Sendable {
 
     init(_ settings: APISettings) { self.settings = settings }
 
-    func admit(_ call: Call, _ access: Access) throws(Problem) {
+    func admit(_ call: Call, _ access: Access) throws {
         let principal = call.principal
         guard !principal.isMember else { return }
         try consume(
@@ -51,7 +51,7 @@ final class RateLimiter: Sendable {
         )
     }
 
-    private func consume(from bucket: String, _ who: Reason, rate: Int) throws(Problem) {
+    private func consume(from bucket: String, _ who: Reason, rate: Int) throws {
         guard
             let wait = buckets.withLock({
                 $0.consume(from: bucket, rate: rate, at: SystemClock.monotonic)

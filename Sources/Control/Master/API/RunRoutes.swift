@@ -86,7 +86,7 @@ struct RunRoutes: RouteGroup {
 
     // MARK: Reading
 
-    private func list(_ query: RunsQuery, _ call: Call) async throws(Problem) -> RunListing {
+    private func list(_ query: RunsQuery, _ call: Call) async throws -> RunListing {
         let finder = try await RunFinder(query, call, master)
         let (runs, next) = try await finder.runs(limit: query.filter.page.limit ?? 50)
         let views = try await finder.views(of: runs)
@@ -104,7 +104,7 @@ struct RunRoutes: RouteGroup {
     private func pruningSetting(
         _ record: ObjectRecord,
         isFiltered: Bool
-    ) async throws(Problem) -> String? {
+    ) async throws -> String? {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
         }
@@ -128,7 +128,7 @@ struct RunRoutes: RouteGroup {
     /// Returns the run, with its progress and results if the holder of its log responds in time.
     private func show(
         _ request: APIRequest<RunID, Nothing, Nothing>
-    ) async throws(Problem) -> RunView {
+    ) async throws -> RunView {
         let run = try await master.logs.run(of: request.call)
         async let pendingFacts = master.logs.facts(of: run)
         var view = try await view(of: run)
@@ -140,7 +140,7 @@ struct RunRoutes: RouteGroup {
     }
 
     /// The view of one run, including whether its task may still be alive; may ask its node.
-    private func view(of run: RunRecord) async throws(Problem) -> RunView {
+    private func view(of run: RunRecord) async throws -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
         let unconfirmedEnd = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
         view.unconfirmedEnd = .some(unconfirmedEnd.map { RunView.Doubt($0, on: run.node) })
@@ -152,7 +152,7 @@ struct RunRoutes: RouteGroup {
     /// Predicts which jobs a retry of the run would start, without starting any.
     private func plan(
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
-    ) async throws(Problem) -> RetryPlanView {
+    ) async throws -> RetryPlanView {
         let query = request.query
         guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
         return try await operations.repairs.planRetry(
@@ -166,7 +166,7 @@ struct RunRoutes: RouteGroup {
 
 extension RunFilter {
     /// Creates the filter for `query`; a `nil` tenant selects the runs of all tenants.
-    init(_ query: RunFilterQuery, in tenant: String?) throws(Problem) {
+    init(_ query: RunFilterQuery, in tenant: String?) throws {
         self.init()
         self.tenant = tenant
         states = Set(query.states.compactMap(\.known))

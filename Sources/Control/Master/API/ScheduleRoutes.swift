@@ -16,7 +16,7 @@ struct ScheduleRoutes: RouteGroup {
 
     private func preview(
         _ request: APIRequest<Nothing, LanguageQuery, ScheduleRequest>
-    ) async throws(Problem) -> ScheduleView {
+    ) async throws -> ScheduleView {
         let body = request.body
         guard var text = body.schedule else { throw Problems.routes.scheduleMissing() }
         do { text = try ScheduleSentence.cron(of: text) } catch {
@@ -54,7 +54,7 @@ struct ScheduleRoutes: RouteGroup {
         of body: ScheduleRequest,
         for text: String,
         tenant: String
-    ) async throws(Problem) -> ScheduleRules {
+    ) async throws -> ScheduleRules {
         var spec = JobSpec.blank
         spec.schedule = text
         spec.rules = body.rules
@@ -69,7 +69,7 @@ struct ScheduleRoutes: RouteGroup {
         return spec.rules
     }
 
-    private static func parseTime(_ text: String) throws(Problem) -> Instant {
+    private static func parseTime(_ text: String) throws -> Instant {
         if let time = Instant(rfc3339: text) { return time }
         throw Problems.queries.notATimestamp(nil, text).at("#/after", Problems.routes.notRfc3339())
     }
@@ -78,7 +78,7 @@ struct ScheduleRoutes: RouteGroup {
     private func calendar(
         _ use: CalendarUse?,
         tenant: String
-    ) async throws(Problem) -> CalendarRule? {
+    ) async throws -> CalendarRule? {
         guard let use else { return nil }
         let found = try await master.editor.calendars(use, tenant: tenant)
         if let missing = use.names.first(where: { found[$0] == nil }) {

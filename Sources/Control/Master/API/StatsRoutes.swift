@@ -19,7 +19,7 @@ struct StatsRoutes: RouteGroup {
             else {
                 throw Problems.routes.statsQueryInvalid()
             }
-            try await master.withStore { try await $0.addUpRuns() }
+            try await master.store.addUpRuns()
             if request.call.filter.isLimited, query.job == nil {
                 return try await totalsOfApp(query, request.call)
             }
@@ -40,10 +40,10 @@ struct StatsRoutes: RouteGroup {
 
     private func jobStats(
         _ request: APIRequest<String, JobStatsQuery, Nothing>
-    ) async throws(Problem) -> JobStatsView {
+    ) async throws -> JobStatsView {
         let tenant = request.tenant
         let record = try await master.jobOrTombstone(request.path, in: tenant)
-        try await master.withStore { try await $0.addUpRuns() }
+        try await master.store.addUpRuns()
         var view = JobStatsView()
         let names = try await operations.jobs.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
@@ -76,13 +76,13 @@ struct StatsRoutes: RouteGroup {
         ofLast count: Int,
         of job: NameHistory?,
         in tenant: String
-    ) async throws(Problem) -> [(day: CivilDate, totals: RunTotals)] {
+    ) async throws -> [(day: CivilDate, totals: RunTotals)] {
         let days = lastDays(count)
         let keys = days.map { day in
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }
                 ?? [RunTotals.key(on: day, tenant: tenant)]
         }
-        let sums = try await master.withStore { try await $0.ledger(keys: Array(keys.joined())) }
+        let sums = try await master.store.ledger(keys: Array(keys.joined()))
         return zip(days, keys).map { day, keys in
             (day, keys.reduce(into: RunTotals(nil)) { $0.merge(RunTotals(sums[$1])) })
         }
@@ -92,14 +92,12 @@ struct StatsRoutes: RouteGroup {
     private func totalsOfApp(
         _ query: StatsQuery,
         _ call: Call
-    ) async throws(Problem) -> TotalsListing {
-        func jobs(on day: CivilDate) async throws(Problem) -> [(name: String, totals: RunTotals)] {
+    ) async throws -> TotalsListing {
+        func jobs(on day: CivilDate) async throws -> [(name: String, totals: RunTotals)] {
             let prefix = RunTotals.key(on: day, tenant: call.tenant, job: "")
-            return try await master.withStore {
-                try await $0.ledger(under: prefix + (call.filter.app ?? ""))
-            }
-            .map { (name: String($0.key.dropFirst(prefix.count)), totals: RunTotals($0.value)) }
-            .filter { call.filter.admits($0.name) }
+            return try await master.store.ledger(under: prefix + (call.filter.app ?? ""))
+                .map { (name: String($0.key.dropFirst(prefix.count)), totals: RunTotals($0.value)) }
+                .filter { call.filter.admits($0.name) }
         }
         if let day = query.day {
             let page = query.page.slice(of: try await jobs(on: day), by: \.name)
@@ -123,12 +121,12 @@ struct StatsRoutes: RouteGroup {
         on day: CivilDate,
         of tenant: String,
         _ page: PageQuery
-    ) async throws(Problem) -> TotalsListing {
+    ) async throws -> TotalsListing {
         let prefix = RunTotals.key(on: day, tenant: tenant, job: "")
         let limit = page.limit ?? 100
         var range = LedgerRange(under: prefix)
         range.after += page.cursor ?? ""
-        let sums = try await master.withStore { try await $0.ledger(in: range, limit: limit) }
+        let sums = try await master.store.ledger(in: range, limit: limit)
         let items = sums.map {
             TotalsView(RunTotals($0.value), on: day, of: String($0.key.dropFirst(prefix.count)))
         }

@@ -75,7 +75,7 @@ struct WorkerRoutes: RouteGroup {
     private func setPaused(
         _ isPaused: Bool,
         _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> AppView {
+    ) async throws -> AppView {
         var app = AppView()
         app.name = request.path
         app.jobs = try await operations.apps.setPaused(isPaused, app: app.name, as: caller(request))
@@ -85,7 +85,7 @@ struct WorkerRoutes: RouteGroup {
     private func setDrained(
         _ isDrained: Bool,
         _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> WorkerHostView {
+    ) async throws -> WorkerHostView {
         try await operations.apps.setDrained(isDrained, host: request.path, as: caller(request))
         var host = WorkerHostView()
         host.name = request.path
@@ -117,7 +117,7 @@ struct WorkerRoutes: RouteGroup {
     /// The tenant's workers, and the XXL-JOB executors that have registered with it.
     ///
     /// Every live node is asked for its workers.
-    private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
+    private func workers(of tenant: String) async throws -> [WorkerView] {
         let replies = await master.client.fetchAll(
             master.members.filter { $0.role == .node && $0.isPresent },
             "/v1/member/workers?tenant=\(PercentCoding.encode(tenant))",

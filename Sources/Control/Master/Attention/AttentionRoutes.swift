@@ -43,12 +43,12 @@ struct AttentionRoutes: RouteGroup {
     private func addingDetails(
         _ items: [AttentionView],
         from incidents: CurrentIncidents
-    ) async throws(Problem) -> [AttentionView] {
+    ) async throws -> [AttentionView] {
         var failures: [Int: RunRecord] = [:]
         for (index, item) in items.enumerated() where item.kind == .failing || item.kind == .timers
         {
             guard let id = item.run else { continue }
-            failures[index] = try await master.withStore { try await $0.anyRun(id) }
+            failures[index] = try await master.store.anyRun(id)
         }
         let first = failures.sorted { $0.key < $1.key }.prefix(Self.detailLimit).map(\.value)
         let lines = await master.logs.lastLines(of: first)

@@ -19,7 +19,7 @@ struct BlockingRuns: Sendable {
     let master: MasterContext
 
     /// The entries for the blocking runs among `running`, longest running first.
-    func entries(among running: [RunRecord]) async throws(Problem) -> [CurrentIncidents.Entry] {
+    func entries(among running: [RunRecord]) async throws -> [CurrentIncidents.Entry] {
         let now = master.clock.now
         var entries: [CurrentIncidents.Entry] = []
         var jobs: Set<UID> = []
@@ -40,7 +40,7 @@ struct BlockingRuns: Sendable {
         return entries
     }
 
-    private func isBlocking(_ run: RunRecord, at now: Instant) async throws(Problem) -> Bool {
+    private func isBlocking(_ run: RunRecord, at now: Instant) async throws -> Bool {
         guard let record = try await master.replica.object(run.name), !record.isDeleted,
             record.uid == run.key.job, let job = ifValid({ try Editor.decode(record) }),
             job.spec.overlap == .forbid, job.pause(at: now) == nil
@@ -49,14 +49,12 @@ struct BlockingRuns: Sendable {
         let start = run.claimedAt + (job.spec.flow.cooldown ?? .zero)
         let next = try await master.schedules.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
-        let skips = try await master.withStore { store in
-            try await store.skips(
-                of: record.uid,
-                from: run.claimedAt,
-                through: now,
-                limit: Self.skipLimit
-            )
-        }
+        let skips = try await master.store.skips(
+            of: record.uid,
+            from: run.claimedAt,
+            through: now,
+            limit: Self.skipLimit
+        )
         return skips.contains { $0.reason == .overlap }
     }
 }

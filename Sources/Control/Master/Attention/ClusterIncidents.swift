@@ -21,7 +21,7 @@ struct ClusterIncidents {
     ///
     /// If every live node has lost its session (its lease in the store), one entry about the store
     /// replaces the problems that follow from that.
-    func entries() async throws(Problem) -> [CurrentIncidents.Entry] {
+    func entries() async throws -> [CurrentIncidents.Entry] {
         var entries = await members()
         if let incident = master.nodeWatch.outageReason {
             let view = AttentionView(.member, incident, hint: "rota node list")
@@ -101,7 +101,7 @@ extension AttentionView {
 
 extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
-    func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierIncident] {
+    func notifierIncidents(of tenant: String?) async throws -> [NotifierIncident] {
         guard try await replica.hold() == nil else { return [] }
         return try await operations.messages.notifierIncidents(
             of: tenant,

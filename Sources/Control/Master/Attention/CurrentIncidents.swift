@@ -42,7 +42,7 @@ struct CurrentIncidents {
         _ master: MasterContext,
         of tenant: String?,
         using source: LastFailures = .memory
-    ) async throws(Problem) {
+    ) async throws {
         let log = master.operations.messageLog
         let now = master.clock.now
         let stored = try await log.incidents(in: nil)
@@ -89,7 +89,7 @@ struct CurrentIncidents {
         _ master: MasterContext,
         for call: Call,
         using source: LastFailures = .memory
-    ) async throws(Problem) {
+    ) async throws {
         try await self.init(master, of: call.listedTenant, using: source)
         guard let mask = try await JobNameMask(master, for: call) else { return }
         entries = entries.filter { call.filter.isConcerned(by: $0.incident.topic) }.map(
@@ -102,19 +102,17 @@ struct CurrentIncidents {
     private static func timerIncidents(
         _ master: MasterContext,
         of tenant: String?
-    ) async throws(Problem) -> [Entry] {
+    ) async throws -> [Entry] {
         let summary = try await master.editor.timerSummary()
         // The hold has an entry of its own, which explains all that is late since.
         let held = try await master.replica.hold()?.since.duration(to: master.clock.now) ?? .zero
-        let incidents = try await Problem.translating {
-            try await TimerIncident.all(
-                in: summary,
-                of: tenant,
-                on: master,
-                among: master.members,
-                lateness: master.settings.timings.overdueWork + max(.zero, held)
-            )
-        }
+        let incidents = try await TimerIncident.all(
+            in: summary,
+            of: tenant,
+            on: master,
+            among: master.members,
+            lateness: master.settings.timings.overdueWork + max(.zero, held)
+        )
         return incidents.map { key, incident in
             var view = AttentionView(
                 .timers,
@@ -157,7 +155,7 @@ struct CurrentIncidents {
         failures: [RunRecord],
         besides known: Set<String>,
         _ master: MasterContext
-    ) async throws(Problem) -> [RunID: RunRecord] {
+    ) async throws -> [RunID: RunRecord] {
         let now = master.clock.now
         var failing: Set<ObjectKey> = []
         for (topic, id) in alerts.open {
@@ -173,12 +171,8 @@ struct CurrentIncidents {
             if [.failed, .lost].contains(topic.kind) { failing.insert(key) }
         }
         let facts = master.facts
-        let (runs, ends) = try await master.withStore { _ in
-            let runs = try await facts.lastEnds(of: failing) + failures
-            return (
-                runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }, at: now)
-            )
-        }
+        let runs = try await facts.lastEnds(of: failing) + failures
+        let ends = try await facts.ends(runs.filter { !known.contains($0.id.text) }, at: now)
         // Only the notifier sees every run end, so only it can count consecutive replaced runs.
         for end in ends.filter(\.decidesHealth) { alerts.handleEnd(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
@@ -186,7 +180,7 @@ struct CurrentIncidents {
         for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
             RunID($0)
         }) where read[id] == nil {
-            read[id] = try await master.withStore { try await $0.run(id) }
+            read[id] = try await master.store.run(id)
         }
         return read
     }

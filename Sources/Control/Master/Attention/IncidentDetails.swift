@@ -37,7 +37,7 @@ struct IncidentDetails {
     mutating func add(
         to items: inout [AttentionView],
         from incidents: CurrentIncidents
-    ) async throws(Problem) {
+    ) async throws {
         let entries = Dictionary(incidents.entries.map { ($0.incident.id, $0) }) { $1 }
         let deadline = SystemClock.monotonic + Self.timeout
         for index in items.indices {
@@ -57,13 +57,13 @@ struct IncidentDetails {
 
     /// Adds the approval that the incident's run waits for, or, if the run failed, the number of
     /// downstream jobs that did not run.
-    private func addRun(of incident: Incident, to item: inout AttentionView) async throws(Problem) {
+    private func addRun(of incident: Incident, to item: inout AttentionView) async throws {
         guard let key = incident.topic.job, let id = item.run,
             let record = try await master.replica.object(key),
             let job = ifValid({ try Editor.decode(record) }),
             item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
         else { return }
-        let run = try await master.withStore { try await $0.run(id) }
+        let run = try await master.store.run(id)
         guard let run else { return }
         if item.kind == .approval {
             item.approval = RunView.Approval(run, of: job.spec)
@@ -80,7 +80,7 @@ struct IncidentDetails {
     /// Who has been alerted about the incident or its cause, then who will be unless silenced.
     private mutating func notices(
         of entry: CurrentIncidents.Entry
-    ) async throws(Problem) -> [AttentionView.Notice] {
+    ) async throws -> [AttentionView.Notice] {
         let incident = entry.incident
         let tenant = incident.topic.tenant
         let known =
@@ -105,7 +105,7 @@ struct IncidentDetails {
     private func sentNotices(
         of incident: Incident,
         by rules: MessageRules
-    ) async throws(Problem) -> [AttentionView.Notice] {
+    ) async throws -> [AttentionView.Notice] {
         let addresses = rules.addressees(of: incident).prefix(Self.noticeLimit)
         let alerts = try await master.operations.messageLog.messages(
             addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }

@@ -24,7 +24,7 @@ enum LastFailures {
         of tenant: String?,
         besides known: Set<String>,
         _ master: MasterContext
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         let now = master.clock.now
         guard self == .store, let tenant else {
             let jobs = try await master.upcoming.summaries(of: tenant, withNext: false, at: now)
@@ -33,7 +33,7 @@ enum LastFailures {
         // The store judges a job by its newest run, which may be a shard that succeeded.
         let shardedJobs = await master.upcoming.shardedJobs(of: tenant, at: now).jobs
         let shards = try await cachedFailures(among: [shardedJobs], besides: known, master)
-        return try await master.withStore { try await $0.lastFailures(in: tenant) + shards }
+        return try await master.store.lastFailures(in: tenant) + shards
     }
 
     /// Finds in the cache which `jobs` failed in their last run, and reads those runs from the
@@ -42,7 +42,7 @@ enum LastFailures {
         among jobs: [[String: JobSummary]],
         besides known: Set<String>,
         _ master: MasterContext
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         let last = try await master.lastRuns(of: jobs)
         var newest: [UID] = []
         var failedShards: [RunID] = []
@@ -52,13 +52,11 @@ enum LastFailures {
             else { continue }
             if run.id == run.newest { newest.append(job.uid) } else { failedShards.append(run.id) }
         }
-        return try await master.withStore { store in
-            var found = try await master.facts.lastEnds(of: newest)
-            for id in failedShards {
-                if let run = try await store.run(id) { found.append(run) }
-            }
-            return found
+        var found = try await master.facts.lastEnds(of: newest)
+        for id in failedShards {
+            if let run = try await master.store.run(id) { found.append(run) }
         }
+        return found
     }
 }
 

@@ -47,7 +47,7 @@ struct ProblemReporter {
         }
     }
 
-    private func problems() async throws(Problem) -> [CurrentIncidents.Entry] {
+    private func problems() async throws -> [CurrentIncidents.Entry] {
         var entries = try await ClusterIncidents(master: master, tenant: nil).entries()
         entries += try await master.missingValues(in: nil)
         return entries + (await master.missingZones(in: nil))

@@ -31,7 +31,7 @@ struct TenantSnapshot {
     private let tenant: String
 
     /// Finds the tenant's problems, given its `open` runs, newest first.
-    init(_ master: MasterContext, tenant: String, open: [RunRecord]) async throws(Problem) {
+    init(_ master: MasterContext, tenant: String, open: [RunRecord]) async throws {
         self.master = master
         self.tenant = tenant
         var specs: [UID: JobSpec] = [:]
@@ -70,7 +70,7 @@ struct TenantSnapshot {
     }
 
     /// Reports the jobs whose due work no node may run, even if there is no notifier to do so.
-    private mutating func findWaitsForNodes() async throws(Problem) {
+    private mutating func findWaitsForNodes() async throws {
         let (members, now) = (master.members, master.clock.now)
         let nodes = members.aliveNodes.map { Candidate($0) }
         let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
@@ -81,12 +81,8 @@ struct TenantSnapshot {
             if let record = try await master.replica.object(key) { records.append(record) }
         }
         guard !records.isEmpty else { return }
-        let (cursors, waiting) = try await master.withStore { [records] store in
-            (
-                try await store.cursors(of: records.map(\.uid)),
-                try await store.startOutlook(perJob: 1).waitingJobs
-            )
-        }
+        let cursors = try await master.store.cursors(of: records.map(\.uid))
+        let waiting = try await master.store.startOutlook(perJob: 1).waitingJobs
         var unclaimed: [UID: [Diagnosis.Work]] = [:]
         for record in records {
             guard let job = record.validJob, let cursor = cursors[record.uid] else { continue }
@@ -134,7 +130,7 @@ extension MasterContext {
     }
 
     /// An entry for each secret and channel that came from an export or restore without its value.
-    func missingValues(in tenant: String?) async throws(Problem) -> [CurrentIncidents.Entry] {
+    func missingValues(in tenant: String?) async throws -> [CurrentIncidents.Entry] {
         var entries: [CurrentIncidents.Entry] = []
         let (vault, now) = (vault, clock.now)
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {

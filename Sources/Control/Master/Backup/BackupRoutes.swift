@@ -32,7 +32,7 @@ struct BackupRoutes: RouteGroup {
     private func page(
         at cursor: String,
         for call: Call
-    ) async throws(Problem) -> (BackupPage, BackupCursor?) {
+    ) async throws -> (BackupPage, BackupCursor?) {
         let backup = try operations.backups.backup(as: master.caller(call))
         var page = BackupPage()
         guard cursor.isEmpty else {
@@ -56,11 +56,11 @@ struct BackupRoutes: RouteGroup {
     private func contents(
         at cursor: BackupCursor?,
         of backup: Backup
-    ) async throws(Problem) -> (BackupContents, BackupCursor?) {
+    ) async throws -> (BackupContents, BackupCursor?) {
         switch cursor {
         case .objects(let key, let start):
             // Read the keys first, since a rotation may remove the one that the objects still use.
-            try await master.withStore { _ in try await master.keys.fetch() }
+            try await master.keys.fetch()
             let ring = master.keys.keys.ring
             let (objects, last) = try await backup.objects(after: key, since: start)
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
@@ -94,7 +94,7 @@ struct BackupRoutes: RouteGroup {
             )
             return (page.contents, next)
         case .log(let id, let rest):
-            let run = try await master.withStore { try await $0.run(id) }
+            let run = try await master.store.run(id)
             var page = RunPage(origin: master.logs)
             let next = await page.fill(with: rest, of: id, run)
             return (page.contents, next)
@@ -107,17 +107,17 @@ struct BackupRoutes: RouteGroup {
     private func page(
         of objects: [SavedObject],
         encryptedWith ring: KeyRing
-    ) async throws(Problem) -> BackupContents {
+    ) async throws -> BackupContents {
         var page = try Self.page(of: objects)
         guard objects.contains(where: \.mayHaveSecrets),
-            let recovery = try await master.withStore({ try await RecoveryRecord.read(from: $0) })
+            let recovery = try await RecoveryRecord.read(from: master.store)
         else { return page }
         page.recoveryFile = RecoveryFile.name(for: recovery.identity)
         page.encryptedKeys = RecoveryFile.encrypt(ring.text, for: recovery.identity)
         return page
     }
 
-    private static func page(of objects: [SavedObject]) throws(Problem) -> BackupContents {
+    private static func page(of objects: [SavedObject]) throws -> BackupContents {
         let text = BackupCodec.text(of: objects)
         let records = objects.map(\.record).filter { !$0.isDeleted }
         if text.utf8.count > textLimit, let large = records.last {

@@ -76,22 +76,20 @@ struct RestoreRoutes: RouteGroup {
     /// Re-encrypts for this cluster the stored secrets that the old keys in the request decrypt.
     private func restoreSecrets(
         _ request: APIRequest<Nothing, Nothing, SecretsRestoreRequest>
-    ) async throws(Problem) -> RestoredView {
+    ) async throws -> RestoredView {
         guard let old = ifValid({ try KeyRing(text: request.body.keys) }) else {
             throw Self.unreadable
         }
         let audit = master.audit("restore.decrypt", old.clusterFingerprint, request.call)
         var view = RestoredView()
-        view.revision = try await master.withStore { store in
-            try await store.post([.audit(audit)])
-            try await master.keys.adoptValues(encryptedWith: old)
-            return try await store.identify().head.revision
-        }
+        try await master.store.post([.audit(audit)])
+        try await master.keys.adoptValues(encryptedWith: old)
+        view.revision = try await master.store.identify().head.revision
         return view
     }
 
     /// The page's objects, with the secrets that its `keys` decrypt encrypted for this cluster.
-    private func objects(in page: BackupContents) throws(Problem) -> [SavedObject] {
+    private func objects(in page: BackupContents) throws -> [SavedObject] {
         let objects = try Self.read(page.objects, by: BackupCodec.objects)
         guard let keys = page.keys else { return objects }
         guard let old = ifValid({ try KeyRing(text: keys) })?.vault else { throw Self.unreadable }
@@ -109,7 +107,7 @@ struct RestoreRoutes: RouteGroup {
     private static func read<Packed, Item>(
         _ packed: Packed?,
         by reader: (Packed) -> [Item]?
-    ) throws(Problem) -> [Item] {
+    ) throws -> [Item] {
         guard let packed else { return [] }
         guard let items = reader(packed) else { throw unreadable }
         return items

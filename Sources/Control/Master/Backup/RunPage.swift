@@ -78,7 +78,7 @@ struct RunPage {
         rest: Range<Int64>?,
         _ origin: LogProxy
     ) async -> OpenedLog {
-        do throws(Problem) {
+        do {
             var log = try await LogBackup(of: run, rest: rest, origin)
             let first = try await log.next()
             return .success((log, first))
@@ -89,7 +89,7 @@ struct RunPage {
 
     /// Adds pages of one log, and returns the range that is left for the next request.
     private mutating func read(_ opening: OpenedLog, of run: RunID) async -> Range<Int64>? {
-        do throws(Problem) {
+        do {
             let opened = try opening.get()
             var log = opened.log
             add(opened.first)

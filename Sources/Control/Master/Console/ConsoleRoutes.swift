@@ -60,7 +60,7 @@ struct ConsoleRoutes: Sendable {
             """
     }
 
-    private func file(_ call: Call) throws(Problem) -> HTTPResponse {
+    private func file(_ call: Call) throws -> HTTPResponse {
         let files = ConsoleFiles.current
         let path = "\(call.capture("folder"))/\(call.capture("file"))"
         guard let bytes = files.contents[path],

@@ -59,7 +59,7 @@ struct FlowRoutes: RouteGroup {
         approvalRoute(Endpoints.refuseRun, approving: false)
     }
 
-    private func viewer(around name: String, _ call: Call) async throws(Problem) -> GraphViewer {
+    private func viewer(around name: String, _ call: Call) async throws -> GraphViewer {
         let graph = try await master.editor.graph(around: name, tenant: call.tenant)
         return GraphViewer(master: master, graph: graph, filter: call.filter)
     }

@@ -18,7 +18,7 @@ struct GraphViewer {
     let filter: AppFilter
 
     /// The jobs linked to `name`, with their states at `requested` or the newest scheduled time.
-    func view(around name: String, at requested: Instant?) async throws(Problem) -> GraphView {
+    func view(around name: String, at requested: Instant?) async throws -> GraphView {
         let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var view = GraphView()
         view.scheduledTime = requested ?? scheduledTimes.last
@@ -42,7 +42,7 @@ struct GraphViewer {
     }
 
     /// The states that ``view(around:at:)`` shows at each of the last `count` scheduled times.
-    func grid(around name: String, count: Int) async throws(Problem) -> GridView {
+    func grid(around name: String, count: Int) async throws -> GridView {
         let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var grid = GridView()
         grid.scheduledTimes = scheduledTimes.suffix(count)
@@ -76,7 +76,7 @@ struct GraphViewer {
     }
 
     /// The number of downstream jobs that were skipped because `run` failed.
-    func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
+    func countNotRun(after run: RunRecord) async throws -> Int {
         let name = run.name.name
         let expected = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
         let jobs = graph.followers(of: name).filter(expected.contains).filter(filter.admits)
@@ -91,10 +91,10 @@ struct GraphViewer {
     /// The jobs in the same chain as `name`, in order, and the chain's scheduled times.
     private func chain(
         of name: String
-    ) async throws(Problem) -> (names: [String], jobs: [UID], scheduledTimes: [Instant]) {
+    ) async throws -> (names: [String], jobs: [UID], scheduledTimes: [Instant]) {
         let chain = graph.order.filter { graph.chainRoots[$0] == graph.chainRoots[name] }
         let jobs = chain.compactMap { graph.members[$0]?.uid }
-        let scheduledTimes = try await master.withStore { try await $0.stepInstants(of: jobs[0]) }
+        let scheduledTimes = try await master.store.stepInstants(of: jobs[0])
         return (chain, jobs, scheduledTimes)
     }
 
@@ -102,10 +102,10 @@ struct GraphViewer {
     private func steps(
         of jobs: [UID],
         at scheduledTime: Instant
-    ) async throws(Problem) -> (steps: [FlowStep?], isInProgress: Bool) {
-        let steps = try await master.withStore { store in
-            try await store.steps(of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) })
-        }
+    ) async throws -> (steps: [FlowStep?], isInProgress: Bool) {
+        let steps = try await master.store.steps(
+            of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) }
+        )
         let isInProgress = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
         return (steps, isInProgress)
     }
@@ -141,13 +141,13 @@ struct GraphViewer {
         at scheduledTime: Instant,
         isChainActive: Bool,
         to item: GraphView.Step
-    ) async throws(Problem) -> GraphView.Step {
+    ) async throws -> GraphView.Step {
         guard let (uid, job) = graph.members[item.name] else { return item }
         var step = step
         if step == nil, job.spec.flow.shards != nil {
-            step = try await master.withStore {
-                try await $0.shardedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
-            }
+            step = try await master.store.shardedStep(
+                of: RunKey(job: uid, scheduledTime: scheduledTime)
+            )
         }
         var states: Set<RunState> = []
         // For a sharded step, pick a run that explains why the whole step failed.

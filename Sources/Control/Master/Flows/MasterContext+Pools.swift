@@ -14,22 +14,20 @@ extension MasterContext {
     private static let poolUseLimit = 100
 
     /// The runs that hold a pool's slots, and the starts that get them next.
-    func use(ofPool name: String, as caller: Caller) async throws(Problem) -> PoolUseView {
+    func use(ofPool name: String, as caller: Caller) async throws -> PoolUseView {
         let (tenant, limit) = (caller.tenant, Self.poolUseLimit)
         let pool = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name)).key
         let members = try await jobs(in: tenant, within: caller.filter).filter { $0.pool == name }
         let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
-        let (runs, starts, due) = try await withStore { store in
-            let waiting = try await store.startOutlook(perJob: 0).waitingJobs
-                .filter { priorities[$0] != nil }
-            var starts = try await store.dueStarts(perJob: limit)
-                .filter { priorities[$0.key.job] != nil }
-            let due = Set(starts.map(\.id))
-            for job in waiting.sorted() where starts.count < limit {
-                starts += try await store.pendingStarts(of: job).filter { !due.contains($0.id) }
-            }
-            return (try await store.runs(inPool: pool), starts, due)
+        let waiting = try await store.startOutlook(perJob: 0).waitingJobs
+            .filter { priorities[$0] != nil }
+        var starts = try await store.dueStarts(perJob: limit)
+            .filter { priorities[$0.key.job] != nil }
+        let due = Set(starts.map(\.id))
+        for job in waiting.sorted() where starts.count < limit {
+            starts += try await store.pendingStarts(of: job).filter { !due.contains($0.id) }
         }
+        let runs = try await store.runs(inPool: pool)
         // Use the same order as a claim: due starts first, by priority and then by age.
         func claimOrder(_ start: PendingStart) -> (Int, Int, Instant, PendingStartID) {
             (
@@ -47,15 +45,13 @@ extension MasterContext {
     }
 
     /// Pools of one tenant, each with how many runs it has and how many starts wait.
-    func views(ofPools pools: [ObjectRecord]) async throws(Problem) -> [PoolView] {
+    func views(ofPools pools: [ObjectRecord]) async throws -> [PoolView] {
         guard let tenant = pools.first?.key.tenant else { return [] }
         let jobs = try await upcoming.summaries(of: tenant, withNext: false, at: clock.now).first
-        let (slots, outlook) = try await withStore { store in
-            (
-                try await store.dryRunClaims(ClaimQuery(pools: pools.map(\.key))).pools,
-                try await store.startOutlook(perJob: Sharding.limit)
-            )
-        }
+        let (slots, outlook) = try await (
+            try await store.dryRunClaims(ClaimQuery(pools: pools.map(\.key))).pools,
+            try await store.startOutlook(perJob: Sharding.limit)
+        )
         let shards = Dictionary(grouping: outlook.due.filter(\.cause.isShard), by: \.key.job)
         let summary = try await editor.timerSummary()
         var (waiting, due) = ([String: Int](), [String: Instant]())

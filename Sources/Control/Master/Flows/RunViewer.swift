@@ -14,7 +14,7 @@ struct RunViewer {
     /// The views of `runs` for a listing.
     ///
     /// - Complexity: With shards, one store read, plus one for each scheduled time that failed.
-    func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
+    func views(of runs: [RunRecord]) async throws -> [RunView] {
         let live = runs.contains(where: \.state.isOpen) ? try await master.liveSessions() : []
         let shards = try await shards(of: runs)
         var specs: [UID: JobSpec?] = [:]
@@ -43,26 +43,24 @@ struct RunViewer {
     }
 
     /// The overall state of each scheduled time that `runs` are shards of, where it is known.
-    func shards(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
+    func shards(of runs: [RunRecord]) async throws -> [RunKey: RunView.Parts] {
         let keys = Array(Set(runs.filter(\.cause.isShard).map(\.key.unsharded)))
         guard !keys.isEmpty else { return [:] }
-        return try await master.withStore { store in
-            var found: [RunKey: RunView.Parts] = [:]
-            for (key, kept) in zip(keys, try await store.steps(of: keys)) {
-                let step = kept == nil ? try await store.shardedStep(of: key) : kept
-                guard let step, step.shards.count > 0 else { continue }
-                let failed = try await store.failedPart(of: step, key)
-                found[key] = RunView.Parts(step, failedRun: failed?.id)
-            }
-            return found
+        var found: [RunKey: RunView.Parts] = [:]
+        for (key, kept) in zip(keys, try await master.store.steps(of: keys)) {
+            let step = kept == nil ? try await master.store.shardedStep(of: key) : kept
+            guard let step, step.shards.count > 0 else { continue }
+            let failed = try await master.store.failedPart(of: step, key)
+            found[key] = RunView.Parts(step, failedRun: failed?.id)
         }
+        return found
     }
 
     /// Adds a run's inputs and results to `view`, and any outcome that a user set afterwards.
-    func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
+    func addValues(of run: RunRecord, to view: inout RunView) async throws {
         var values = run.values
         if values.inputs.isEmpty, run.cause.isShard,
-            let step = try await master.withStore({ try await $0.steps(of: [run.key])[0] })
+            let step = try await master.store.steps(of: [run.key])[0]
         {
             values.inputs = step.inputs
             values.startParameters = step.startParameters

@@ -59,7 +59,7 @@ struct EphemeralNodeCleanup {
             $0.isLive && $0.node.name == name
         }
         guard !isLive || master.members.aliveNodes.isEmpty else { return }
-        do throws(Problem) {
+        do {
             _ = try await MemberRemover(master: master, name: name).forget(.automatic)
         } catch {
             guard error.kind.status < 500 else { throw error }

@@ -25,7 +25,7 @@ struct HostAdmission {
     /// Verifies the host's ticket, and returns the cluster's keys and the store's URL.
     ///
     /// A joining master also gets the private key of the certificate authority.
-    func admit() async throws(Problem) -> AdmissionView {
+    func admit() async throws -> AdmissionView {
         guard call.request.body.count <= 4_096 else { throw Problems.hosts.joinTooLarge() }
         let request = JoinRequest(lenient: try call.document())
         let ticket = try Self.refusingOnError { try Ticket(request.ticket) }
@@ -36,14 +36,11 @@ struct HostAdmission {
         var admission = AdmissionView()
         admission.secrets.keys = master.keys.keys.ring.text
         admission.secrets.storeURL = master.settings.store.current()
-        admission.secrets.storeFiles = try await Problem.translating {
-            [url = admission.secrets.storeURL] in
-            try StoreFiles.contents(namedIn: url)
-        }
+        admission.secrets.storeFiles = try StoreFiles.contents(namedIn: admission.secrets.storeURL)
         admission.secrets.authority = try master.trustedCertificate()
         admission.secrets.authorityKey =
             ticket.role == .master ? try master.authority().key.pem : nil
-        admission.storeID = try await master.withStore { try await $0.identify() }.id
+        admission.storeID = try await master.store.identify().id
         admission.seenAt = call.request.peer
         admission.scope = token?.scope
         admission.keepsLogsInStore = master.settings.keepsLogsInStore
@@ -62,7 +59,7 @@ struct HostAdmission {
     private func verify(
         _ ticket: Ticket,
         for request: JoinRequest
-    ) async throws(Problem) -> JoinTokenView? {
+    ) async throws -> JoinTokenView? {
         let now = master.clock.now
         guard case .joinToken(let name) = ticket.kind else {
             try Self.refusingOnError {
@@ -86,7 +83,7 @@ struct HostAdmission {
     }
 
     /// Throws if a running member has `name`, and forgets an ephemeral node that had it.
-    private func requireFree(_ name: NodeName) async throws(Problem) {
+    private func requireFree(_ name: NodeName) async throws {
         guard let member = master.members.first(where: { $0.name == name }) else { return }
         guard !member.isPresent else {
             throw Problems.hosts.memberNameTaken(name, "\(member.address)")
@@ -99,7 +96,7 @@ struct HostAdmission {
     /// Runs `check`, and converts any error to a refusal of the join request.
     private static func refusingOnError<Result>(
         _ check: () throws -> Result
-    ) throws(Problem) -> Result {
+    ) throws -> Result {
         do { return try check() } catch {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }

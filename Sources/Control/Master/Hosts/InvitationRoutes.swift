@@ -26,14 +26,14 @@ struct InvitationRoutes: RouteGroup {
             try await HostAdmission(master: master, call: request.call).admit()
         }
         Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
-            call async throws(Problem) in
+            call in
             try issue(try CertificateRequest(call.document()))
         }
     }
 
     private func invite(
         _ request: APIRequest<Nothing, Nothing, InvitationRequest>
-    ) async throws(Problem) -> InvitationView {
+    ) async throws -> InvitationView {
         let call = request.call
         let invited = request.body.role?.known ?? .node
         let role: Ticket.Role? =
@@ -75,7 +75,7 @@ struct InvitationRoutes: RouteGroup {
         return view
     }
 
-    private func issue(_ request: CertificateRequest) throws(Problem) -> HTTPResponse {
+    private func issue(_ request: CertificateRequest) throws -> HTTPResponse {
         _ = try master.authority()
         guard
             let pem = ifSuccessful({
@@ -94,7 +94,7 @@ struct InvitationRoutes: RouteGroup {
 
 extension MasterContext {
     /// The certificate of the cluster's certificate authority, in PEM format.
-    func trustedCertificate() throws(Problem) -> String {
+    func trustedCertificate() throws -> String {
         guard let pem = client.certificates?.trusted.pem else {
             throw Problems.hosts.noAuthority()
         }
@@ -102,7 +102,7 @@ extension MasterContext {
     }
 
     /// The certificate authority with its key.
-    func authority() throws(Problem) -> CertificateAuthority {
+    func authority() throws -> CertificateAuthority {
         _ = try trustedCertificate()
         do throws(MemberError) {
             if let authority = try client.certificates?.authority() { return authority }

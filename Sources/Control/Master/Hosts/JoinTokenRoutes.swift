@@ -39,7 +39,7 @@ struct JoinTokenRoutes: RouteGroup {
 
     private func create(
         _ request: APIRequest<Nothing, Nothing, JoinTokenRequest>
-    ) async throws(Problem) -> JoinTokenView {
+    ) async throws -> JoinTokenView {
         let body = request.body
         guard Ticket.isValid(tokenName: body.name) else {
             throw Problems.hosts.joinTokenNameInvalid(body.name)
@@ -75,7 +75,7 @@ struct JoinTokenRoutes: RouteGroup {
     }
 
     /// Checks that hosts could verify a master at each of `given`; by default, the running masters.
-    private func addresses(_ given: [String]) throws(Problem) -> [String] {
+    private func addresses(_ given: [String]) throws -> [String] {
         let others = master.members.filter {
             $0.role == .master && $0.isPresent && $0.name != master.name
                 && [$0].lacking(.joinTokens).isEmpty

@@ -31,26 +31,24 @@ struct MemberRemover: Sendable {
     let name: NodeName
 
     /// Unregisters a member that is still trusted, and returns the number of its lost runs.
-    func forget(_ cause: Cause) async throws(Problem) -> Int {
+    func forget(_ cause: Cause) async throws -> Int {
         let record = try await requireGone().record
         let isConfirmed = if case .requested = cause { true } else { false }
         let lost = try await closeRuns(isConfirmedGone: isConfirmed)
-        try await master.withStore { store in
-            try await store.report([], by: name, at: master.clock.now)
-            switch cause {
-            case .requested(let audit):
-                try await master.keys.forget(name, registeredAs: record, audit: audit)
-            case .automatic where record?.isDeleted != true:
-                try await master.keys.forget(name, registeredAs: record, audit: nil)
-            case .automatic: break
-            }
+        try await master.store.report([], by: name, at: master.clock.now)
+        switch cause {
+        case .requested(let audit):
+            try await master.keys.forget(name, registeredAs: record, audit: audit)
+        case .automatic where record?.isDeleted != true:
+            try await master.keys.forget(name, registeredAs: record, audit: nil)
+        case .automatic: break
         }
         master.log.info("member.forgotten", ["name": name.text])
         return lost
     }
 
     /// Removes a member whose host may be in the wrong hands, and returns what was done.
-    func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
+    func remove(audit: AuditEntry) async throws -> RemovedMemberView {
         let author = audit.source.name
         let role = try await requireGone().role
         let lost = try await closeRuns(isConfirmedGone: true)
@@ -73,12 +71,10 @@ struct MemberRemover: Sendable {
     }
 
     /// Throws unless the member is known and gone; returns what is still known of it.
-    private func requireGone() async throws(Problem) -> (role: MemberRole?, record: ObjectRecord?) {
+    private func requireGone() async throws -> (role: MemberRole?, record: ObjectRecord?) {
         let member = master.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Problems.hosts.memberStillActive(name, true) }
-        let record = try await master.withStore {
-            try await $0.object(MemberDocument.key(of: name))
-        }
+        let record = try await master.store.object(MemberDocument.key(of: name))
         guard member != nil || record != nil else {
             let near = name.text.nearest(among: master.members.map(\.name.text))
             throw Problems.edits.noSuchNode(name, near)
@@ -100,13 +96,11 @@ struct MemberRemover: Sendable {
     /// Another node would normally do this, but the cluster may have none left. Unless a person has
     /// confirmed that the node is gone, runs that it may be continuing in an outage are left to
     /// other nodes.
-    private func closeRuns(isConfirmedGone: Bool) async throws(Problem) -> Int {
+    private func closeRuns(isConfirmedGone: Bool) async throws -> Int {
         for session in try await sessions() where session.isLive {
             // Wait until the node must consider its session expired, and starts nothing more.
             if !session.isGone { try await pause(session.term * 1.2) }
-            _ = try await master.withStore {
-                try await $0.expire(session.id, observed: session.beat)
-            }
+            _ = try await master.store.expire(session.id, observed: session.beat)
         }
         let left = try await sessions()
         guard !left.contains(where: \.isLive) else {
@@ -114,15 +108,15 @@ struct MemberRemover: Sendable {
         }
         var busy: [SessionID] = []
         for session in left.filter({ $0.openRuns > 0 }).map(\.id) {
-            let list = try await master.withStore { try await $0.peerList(of: session) }
+            let list = try await master.store.peerList(of: session)
             if isConfirmedGone || list == nil { busy.append(session) }
         }
         guard !busy.isEmpty else { return 0 }
-        return try await master.withStore { try await takeOver(busy, in: $0) }
+        return try await takeOver(busy, in: master.store)
     }
 
-    private func sessions() async throws(Problem) -> [LockLease.SessionView] {
-        try await master.withStore { try await $0.sessions() }
+    private func sessions() async throws -> [LockLease.SessionView] {
+        try await master.store.sessions()
             .filter { $0.node.name == name }
     }
 
@@ -161,7 +155,7 @@ struct MemberRemover: Sendable {
     // MARK: Keys
 
     /// Switches to the `new` key and deletes the `old` ones, waiting for all members at each step.
-    private func retire(_ old: [KeyID], for new: KeyID) async throws(Problem) {
+    private func retire(_ old: [KeyID], for new: KeyID) async throws {
         try await waitForAll { $0.lacking(new) }
         _ = try await master.changeKeys { ring throws(KeyRingError) in try ring.using(new) }
         for id in old {
@@ -173,7 +167,7 @@ struct MemberRemover: Sendable {
     }
 
     /// Polls the members for their keys until `late` returns no names; throws after `timeout`.
-    private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws(Problem) {
+    private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws {
         let deadline = SystemClock.monotonic + Self.timeout
         while case let holders = await KeyHolders.fetch(master), !late(holders).isEmpty {
             guard SystemClock.monotonic < deadline else {
@@ -183,7 +177,7 @@ struct MemberRemover: Sendable {
         }
     }
 
-    private func pause(_ time: Duration) async throws(Problem) {
+    private func pause(_ time: Duration) async throws {
         guard await Task.pause(for: time) else {
             throw Problems.hosts.removalInterrupted(name)
         }

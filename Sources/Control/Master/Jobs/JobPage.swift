@@ -29,7 +29,7 @@ struct JobPage {
     let call: Call
     let query: JobsQuery
 
-    func response() async throws(Problem) -> HTTPResponse {
+    func response() async throws -> HTTPResponse {
         let limit = query.page.limit ?? 50
         let filter = try JobFilter(query.text)
         let revision = await master.replica.position().revision
@@ -53,7 +53,7 @@ struct JobPage {
     }
 
     /// Lists jobs in name order, directly from this master's replica.
-    private func browse(_ filter: JobFilter, _ limit: Int) async throws(Problem) -> Found {
+    private func browse(_ filter: JobFilter, _ limit: Int) async throws -> Found {
         var page = ListPage<ObjectRecord>(limit: limit)
         var after = ListCursor.key(query.page, call, .job)
         var scanned = 0
@@ -82,7 +82,7 @@ struct JobPage {
     }
 
     /// Filters and sorts all jobs in the in-memory index, in O(jobs).
-    private func search(_ limit: Int) async throws(Problem) -> Found {
+    private func search(_ limit: Int) async throws -> Found {
         let now = master.clock.now
         var terms = try JobQuery(query.search.filter ?? "", at: now)
         if let text = query.text { terms.require(text: text) }
@@ -110,8 +110,7 @@ struct JobPage {
     }
 
     /// The JSON of as many `jobs` as fit on the page once their status and runs are added.
-    private func encoded(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]>
-    {
+    private func encoded(of jobs: ListPage<ObjectRecord>) async throws -> ListPage<[UInt8]> {
         let paths: [ArraySlice<String>] = (query.search.fields ?? []).map {
             $0.split(separator: ".").map(String.init)[...]
         }
@@ -123,7 +122,7 @@ struct JobPage {
         guard !jobs.items.isEmpty else { return encoded }
         let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
-        let decided = try await master.withStore { try await $0.cursors(of: jobs.items.map(\.uid)) }
+        let decided = try await master.store.cursors(of: jobs.items.map(\.uid))
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
             let isCacheable =
                 paths.isEmpty && !call.filter.isLimited
@@ -153,21 +152,17 @@ struct JobPage {
 }
 
 extension MasterContext {
-    func recentRuns(of jobs: [ObjectRecord], count: Int) async throws(Problem) -> RecentRuns {
-        try await withStore {
-            try await $0.recentRuns(of: jobs.map(\.uid), count: max(1, count), at: clock.now)
-        }
+    func recentRuns(of jobs: [ObjectRecord], count: Int) async throws -> RecentRuns {
+        try await store.recentRuns(of: jobs.map(\.uid), count: max(1, count), at: clock.now)
     }
 
     /// Each job's last run, from the cache or else the store; `jobs` has a dictionary per tenant.
-    func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
-        try await withStore { _ in
-            try await lastRuns.all(
-                of: jobs,
-                hasAllEvents: gossip.members.lacking(.runEvents).isEmpty,
-                at: clock.now
-            )
-        }
+    func lastRuns(of jobs: [[String: JobSummary]]) async throws -> [UID: LastRuns.Run?] {
+        try await lastRuns.all(
+            of: jobs,
+            hasAllEvents: gossip.members.lacking(.runEvents).isEmpty,
+            at: clock.now
+        )
     }
 }
 

@@ -22,9 +22,9 @@ struct JobViewer {
     /// How many of the newest runs each view is to list.
     var runCount: Int { detail.runCount ?? 0 }
 
-    func view(_ record: ObjectRecord) async throws(Problem) -> JobView {
+    func view(_ record: ObjectRecord) async throws -> JobView {
         let recent = try await master.recentRuns(of: [record], count: runCount)
-        let cursors = try await master.withStore { try await $0.cursors(of: [record.uid]) }
+        let cursors = try await master.store.cursors(of: [record.uid])
         return try await view(record, recent, cursor: cursors[record.uid], at: master.clock.now)
     }
 
@@ -34,7 +34,7 @@ struct JobViewer {
         _ recent: RecentRuns,
         cursor: Instant?,
         at now: Instant
-    ) async throws(Problem) -> JobView {
+    ) async throws -> JobView {
         let runs = recent.runs[record.uid] ?? []
         let status = try await status(ofRuns: runs, lost: recent.lost)
         var (view, job) = stored(record, with: status, at: now)
@@ -111,9 +111,9 @@ struct JobViewer {
         _ job: Job,
         _ schedule: Schedule?,
         _ now: Instant
-    ) async throws(Problem) -> Instant? {
+    ) async throws -> Instant? {
         guard let length = job.spec.flow.cooldown else { return job.next(after: now, by: schedule) }
-        let stored = try await master.withStore { try await $0.ledger(Cooldown.key(uid)) }
+        let stored = try await master.store.ledger(Cooldown.key(uid))
         let end = Cooldown(stored).end(of: length, at: now)
         guard end > now else { return job.next(after: now, by: schedule) }
         return job.next(after: end - length, by: schedule).map { max($0, end) }
@@ -123,15 +123,13 @@ struct JobViewer {
     private func status(
         ofRuns runs: [RunRecord],
         lost: Set<RunID>
-    ) async throws(Problem) -> JobView.Status {
+    ) async throws -> JobView.Status {
         let views = runs.prefix(max(1, runCount)).map { RunView($0, isLost: lost.contains($0.id)) }
         var status = JobView.Status()
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
         if let last = runs.first, last.cause.isShard {
-            let representative = try await master.withStore {
-                try await $0.representativeRun(for: last)
-            }
+            let representative = try await master.store.representativeRun(for: last)
             if representative != last { status.last = RunView(representative) }
             status.last?.shards = try await RunViewer(master: master).shards(of: [last])[
                 last.key.unsharded
@@ -146,7 +144,7 @@ struct JobViewer {
 private actor TenantDefaults {
     private var known: [String: [String: Value]] = [:]
 
-    func of(_ tenant: String, from editor: Editor) async throws(Problem) -> [String: Value] {
+    func of(_ tenant: String, from editor: Editor) async throws -> [String: Value] {
         if let defaults = known[tenant] { return defaults }
         let defaults = try await editor.tenant(tenant).defaults
         known[tenant] = defaults
@@ -159,14 +157,14 @@ extension MasterContext {
     func reply(
         withSaved saved: WrittenObject,
         to request: APIRequest<some PathParameters, DryRunQuery, some Payload>
-    ) async throws(Problem) -> Reply<JobView> {
+    ) async throws -> Reply<JobView> {
         let record = saved.record
         return try await reply(
             withJob: record,
             to: request,
             status: saved.status,
             warnings: saved.warnings
-        ) { view async throws(Problem) in
+        ) { view in
             guard view.unreadable == nil else { return }
             let job = try Editor.decode(record)
             let start = try await editor.firstOpenTime(of: record.uid, job)
@@ -184,11 +182,11 @@ extension MasterContext {
         to request: APIRequest<some PathParameters, DryRunQuery, some Payload>,
         status: Int = 200,
         warnings: [Reason] = [],
-        complete: (inout JobView) async throws(Problem) -> Void = { _ in }
-    ) async throws(Problem) -> Reply<JobView> {
+        complete: (inout JobView) async throws -> Void = { _ in }
+    ) async throws -> Reply<JobView> {
         let viewer = JobViewer(master: self, viewer: request.call.principal)
         var job = viewer.stored(record, at: clock.now).view
-        do throws(Problem) {
+        do {
             job = try await viewer.view(record)
             if job.status.last?.state.known == .lost
                 || gossip.members.contains(where: \.mayBeCutOff)

@@ -17,7 +17,7 @@ extension MasterContext {
         within filter: AppFilter,
         for order: JobOrder = .name,
         _ visit: (JobFacts) -> Void
-    ) async throws(Problem) {
+    ) async throws {
         let jobs = try await upcoming.summaries(
             of: tenant,
             withNext: terms.needsNext || order == .next,
@@ -44,7 +44,7 @@ extension MasterContext {
         matching terms: String = "",
         in tenant: String?,
         within filter: AppFilter
-    ) async throws(Problem) -> [JobSummary] {
+    ) async throws -> [JobSummary] {
         var found: [JobSummary] = []
         try await forEachJob(
             matching: try JobQuery(terms, at: clock.now),
@@ -57,13 +57,13 @@ extension MasterContext {
     }
 
     /// The job called `name`, or its tombstone, since a deleted job's runs are kept for longer.
-    func jobOrTombstone(_ name: String, in tenant: String) async throws(Problem) -> ObjectRecord {
+    func jobOrTombstone(_ name: String, in tenant: String) async throws -> ObjectRecord {
         let key = ObjectKey(tenant: tenant, kind: .job, name: name)
         if let record = try await editor.tenancy.objectOrTombstone(key) { return record }
         return try await editor.record(key)
     }
 
-    func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+    func runs(_ filter: RunFilter) async throws -> [RunRecord] {
         try await editor.tenancy.runs(filter)
     }
 
@@ -73,7 +73,7 @@ extension MasterContext {
         at scheduledTime: Instant? = nil,
         states: Set<RunState> = [],
         limit: Int
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         var filter = RunFilter()
         filter.job = job
         filter.from = scheduledTime
@@ -84,7 +84,7 @@ extension MasterContext {
     }
 
     /// All open runs of `tenant`, or of all tenants, newest first and without a limit.
-    func openRuns(in tenant: String?) async throws(Problem) -> [RunRecord] {
-        try await withStore { store in try await store.openRuns { $0.tenant = tenant } }
+    func openRuns(in tenant: String?) async throws -> [RunRecord] {
+        try await store.openRuns { $0.tenant = tenant }
     }
 }

@@ -50,7 +50,7 @@ struct PauseRoutes: RouteGroup {
 
     private func resume(
         _ request: APIRequest<String, DryRunQuery, ResumeRequest>
-    ) async throws(Problem) -> Reply<JobView> {
+    ) async throws -> Reply<JobView> {
         let body = request.body
         guard body.cancelsPlanned || body.start == nil else {
             throw .field("from", Problems.routes.fromNeedsPlanned())
@@ -76,7 +76,7 @@ struct PauseRoutes: RouteGroup {
                     intent
                 )
             }
-        return try await master.reply(withJob: record, to: request) { job async throws(Problem) in
+        return try await master.reply(withJob: record, to: request) { job in
             guard job.status.pause == nil, !request.body.cancelsPlanned else { return }
             job.status.skippedByPause = try await operations.pauses.interruptedTimes(of: record)
         }

@@ -33,7 +33,7 @@ struct StartRoutes: RouteGroup {
     /// Runs a spec as a temporary job, which is deleted once claimed or after five seconds.
     private func runUnsaved(
         _ request: APIRequest<Nothing, Nothing, UnsavedRunRequest>
-    ) async throws(Problem) -> StartView {
+    ) async throws -> StartView {
         let caller = caller(request)
         let id = try request.call.requestID()
         let name = "unsaved/\(id.text.prefix(8))"
@@ -45,7 +45,7 @@ struct StartRoutes: RouteGroup {
         spec["retries"] = 0
         _ = try await operations.jobs.add(name, .object(spec), as: caller)
         let result: Result<StartView, Problem>
-        do throws(Problem) {
+        do {
             let pendingStart = try await operations.runs.start(
                 name,
                 expecting: .anything,

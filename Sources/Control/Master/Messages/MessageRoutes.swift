@@ -61,7 +61,7 @@ struct MessageRoutes: RouteGroup {
 
     private func list(
         _ request: APIRequest<Nothing, MessagesQuery, Nothing>
-    ) async throws(Problem) -> MessageListing {
+    ) async throws -> MessageListing {
         // Messages have their recipients' addresses, and belong to the tenant as its policies do.
         guard !request.call.filter.isLimited else { return Listing(all: []) }
         let query = request.query
@@ -90,7 +90,7 @@ struct MessageRoutes: RouteGroup {
         _ ids: [String],
         within wait: Duration,
         _ call: Call
-    ) async throws(Problem) -> Reply<SendingView> {
+    ) async throws -> Reply<SendingView> {
         try await log.wait(for: ids, limit: wait)
         var messages: [MessageView] = []
         for id in ids {
@@ -103,7 +103,7 @@ struct MessageRoutes: RouteGroup {
     /// Records a delivery receipt, sent as a form by Twilio or as `{"status": "delivered"}`.
     private func recordReceipt(
         _ request: APIRequest<ReceiptPath, Nothing, Nothing>
-    ) async throws(Problem) -> EmptyView {
+    ) async throws -> EmptyView {
         let id = request.path.message
         guard master.vault.isToken(request.path.token, for: id) else {
             throw Problems.routes.noSuchReceipt()

@@ -59,7 +59,7 @@ struct MessageRuleRoutes: RouteGroup {
     /// Renders an unsaved template for the given run, or else for an example incident.
     private func previewDraft(
         _ request: APIRequest<Nothing, Nothing, FillingRequest>
-    ) async throws(Problem) -> FilledView {
+    ) async throws -> FilledView {
         let body = request.body
         let caller = caller(request)
         let spec = try TemplateSpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
@@ -86,7 +86,7 @@ struct MessageRuleRoutes: RouteGroup {
         within all: MessageRules,
         over age: Duration,
         _ caller: Caller
-    ) async throws(Problem) -> SimulationView {
+    ) async throws -> SimulationView {
         let start = master.clock.now - age
         var view = SimulationView(
             try await operations.messages.simulatePolicies(of: simulated, since: start, as: caller)

@@ -26,7 +26,7 @@ struct AgendaRoutes: RouteGroup {
 
     private func agenda(
         _ request: APIRequest<Nothing, AgendaQuery, Nothing>
-    ) async throws(Problem) -> AgendaView {
+    ) async throws -> AgendaView {
         let tenant = request.tenant
         try await master.waitForMinRevision(of: request.call)
         let now = master.clock.now
@@ -68,7 +68,7 @@ struct AgendaRoutes: RouteGroup {
     private static func span(
         of query: AgendaQuery,
         at now: Instant
-    ) throws(Problem) -> Range<Instant> {
+    ) throws -> Range<Instant> {
         let start = query.from ?? now
         let end = query.to ?? start + .seconds(86_400)
         guard start <= end else { throw .reversedRange(from: start, to: end) }
@@ -84,7 +84,7 @@ struct AgendaRoutes: RouteGroup {
         to view: inout AgendaView,
         of jobs: [String: (uid: UID, hasFollowers: Bool)],
         in tenant: String
-    ) async throws(Problem) {
+    ) async throws {
         let deadline = Self.deadline
         let step = 100
         var recent: [UID: [RunRecord]] = [:]
@@ -95,9 +95,10 @@ struct AgendaRoutes: RouteGroup {
             }
             if index.isMultiple(of: step) {
                 let batch = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
-                recent = try await master.withStore {
-                    try await $0.recentRuns(of: batch, count: DurationHistory.usualCount).runs
-                }
+                recent = try await master.store.recentRuns(
+                    of: batch,
+                    count: DurationHistory.usualCount
+                ).runs
             }
             view.items[index].usualMilliseconds = DurationHistory(runs: recent[job.uid] ?? []).usual
             guard job.hasFollowers,

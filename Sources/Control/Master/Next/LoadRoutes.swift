@@ -19,7 +19,7 @@ struct LoadRoutes: RouteGroup {
 
     private func load(
         _ request: APIRequest<Nothing, StartLoadQuery, Nothing>
-    ) async throws(Problem) -> StartLoadView {
+    ) async throws -> StartLoadView {
         let now = master.clock.now
         var table = LoadTable(
             from: request.query.from ?? now,

@@ -57,7 +57,7 @@ struct NextRoutes: RouteGroup {
         /// The most scheduled times listed for each job.
         var perJob: Int
 
-        init(_ query: UpcomingQuery, within app: AppFilter) throws(Problem) {
+        init(_ query: UpcomingQuery, within app: AppFilter) throws {
             self.app = app
             self.query = query
             text = try JobFilter(query.text).needle
@@ -85,7 +85,7 @@ struct NextRoutes: RouteGroup {
         _ order: UpcomingTable.Order,
         _ filter: Filter,
         tenant: String
-    ) async throws(Problem) -> (items: [(job: UID, start: UpcomingView.Start)], isAll: Bool) {
+    ) async throws -> (items: [(job: UID, start: UpcomingView.Start)], isAll: Bool) {
         var order = order
         var scanned = 0
         var items: [(job: UID, start: UpcomingView.Start)] = []
@@ -123,7 +123,7 @@ struct NextRoutes: RouteGroup {
         _ dueJob: UpcomingTable.DueJob,
         _ filter: Filter,
         tenant: String
-    ) async throws(Problem) -> Row? {
+    ) async throws -> Row? {
         // Filter by name first, which needs no read.
         guard filter.app.admits(dueJob.name), filter.text.isIn(dueJob.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: dueJob.name)

@@ -16,7 +16,7 @@ struct AuditRoutes: RouteGroup {
 
     private func list(
         _ request: APIRequest<Nothing, AuditQuery, Nothing>
-    ) async throws(Problem) -> Reply<AuditListing> {
+    ) async throws -> Reply<AuditListing> {
         let call = request.call
         var search = try AuditFilter(request.query)
         // An admin of the cluster sees everything, unless they name a tenant.
@@ -37,7 +37,7 @@ struct AuditRoutes: RouteGroup {
 }
 
 extension AuditFilter {
-    fileprivate init(_ query: AuditQuery) throws(Problem) {
+    fileprivate init(_ query: AuditQuery) throws {
         self.init()
         actors = query.actors
         actions = query.actions

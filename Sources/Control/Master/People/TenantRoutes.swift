@@ -37,7 +37,7 @@ struct TenantRoutes: RouteGroup {
         }
     }
 
-    private func names(for principal: Principal) async throws(Problem) -> [String] {
+    private func names(for principal: Principal) async throws -> [String] {
         let all = principal.clusterRole == nil ? [] : try await operations.tenants.list()
         return Set(all).union(principal.roles.keys).sorted()
     }
@@ -46,14 +46,14 @@ struct TenantRoutes: RouteGroup {
         _ settings: TenantPatchRequest,
         replacing: Bool,
         _ call: Call
-    ) async throws(Problem) -> TenantView {
+    ) async throws -> TenantView {
         let caller = master.caller(call)
         try await operations.tenants.update(settings.spec.value, replacing: replacing, as: caller)
         return try await view(call.tenant)
     }
 
     /// The tenant's view; starts and log space are counted only if they have a quota.
-    private func view(_ name: String) async throws(Problem) -> TenantView {
+    private func view(_ name: String) async throws -> TenantView {
         let spec = try await master.editor.tenant(name)
         var view = TenantView()
         view.name = name

@@ -67,7 +67,7 @@ struct UserRoutes: RouteGroup {
 
     private func show(
         _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> UserView {
+    ) async throws -> UserView {
         let (user, sessions) = try await operations.users.user(request.path, as: caller(request))
         var view = UserView(user)
         view.sessions = sessions.map(Encoded.init)

@@ -24,7 +24,7 @@ struct RunDiffRoutes: RouteGroup {
 
     private func diff(
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
-    ) async throws(Problem) -> RunDiffView {
+    ) async throws -> RunDiffView {
         let run = try await master.logs.run(of: request.call)
         guard !run.values.isMarkedOutcome else {
             throw Problems.routes.diffOfMark(run.id, run.name.name)
@@ -95,16 +95,14 @@ struct RunDiffRoutes: RouteGroup {
     ///
     /// Timers are listed only from oldest to newest, so this reads one short page from each of a
     /// few increasingly early times.
-    private func recentTimerSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
+    private func recentTimerSuccess(before run: RunRecord) async throws -> RunRecord? {
         let end = run.finishedAt ?? run.claimedAt
         let starts: [TimerPosition?] = [10, 300, 3_600, 86_400].map { (seconds: Int) in
             TimerPosition(at: end - .seconds(seconds), keyHash: TimerHash(0))
         }
         for start in starts + [nil] {
             let query = TimerQuery.page(run.key.job, .done, after: start, limit: 50)
-            let page = try await master.withStore {
-                try await $0.timerPage(query, bytes: 256 << 10)
-            }
+            let page = try await master.store.timerPage(query, bytes: 256 << 10)
             let runs = page.timers.filter { $0.at <= end }.compactMap { timer in
                 timer.attempts.last.map { timer.record(of: $0) }
             }
@@ -117,7 +115,7 @@ struct RunDiffRoutes: RouteGroup {
     }
 
     /// The last earlier run that really ran and succeeded, from the same shard if possible.
-    private func lastSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
+    private func lastSuccess(before run: RunRecord) async throws -> RunRecord? {
         guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
         var filter = RunFilter()
         filter.job = run.key.job
@@ -140,7 +138,7 @@ struct RunDiffRoutes: RouteGroup {
         from old: RunRecord,
         to new: RunRecord,
         in view: inout RunDiffView
-    ) async throws(Problem) {
+    ) async throws {
         async let before = master.logs.facts(of: old)
         async let after = master.logs.facts(of: new)
         let viewer = RunViewer(master: master)

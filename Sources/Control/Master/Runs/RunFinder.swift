@@ -26,7 +26,7 @@ struct RunFinder {
     /// The jobs that match the query's terms; `nil` if it has none.
     private var matching: Set<UID>?
 
-    init(_ query: RunsQuery, _ call: Call, _ master: MasterContext) async throws(Problem) {
+    init(_ query: RunsQuery, _ call: Call, _ master: MasterContext) async throws {
         self.master = master
         app = call.filter
         wantsLastLines = query.wantsLastLines
@@ -47,7 +47,7 @@ struct RunFinder {
     }
 
     /// Returns up to `limit` runs and the run to continue after, which even a short page may have.
-    func runs(limit: Int) async throws(Problem) -> (runs: [RunRecord], next: RunID?) {
+    func runs(limit: Int) async throws -> (runs: [RunRecord], next: RunID?) {
         var filter = filter
         var found: [RunRecord] = []
         var reached: RunID?
@@ -75,14 +75,14 @@ struct RunFinder {
     }
 
     /// The open runs of timers, if the query asks for open runs; the store keeps them apart.
-    private func runningTimers() async throws(Problem) -> [RunRecord] {
+    private func runningTimers() async throws -> [RunRecord] {
         guard filter.states.contains(where: \.isOpen) else { return [] }
-        let runs = try await master.withStore { [filter] store in
-            guard let job = filter.job else {
-                return try await store.openTimerRuns(in: filter.tenant)
+        let runs =
+            if let job = filter.job {
+                try await master.store.openTimerRuns(of: job)
+            } else {
+                try await master.store.openTimerRuns(in: filter.tenant)
             }
-            return try await store.openTimerRuns(of: job)
-        }
         return runs.filter { run in
             let time = run.key.scheduledTime
             return matching?.contains(run.key.job) != false && filter.node.isNil(or: run.node)
@@ -92,7 +92,7 @@ struct RunFinder {
     }
 
     /// The views of `runs`, with last log lines if the query asks for them.
-    func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
+    func views(of runs: [RunRecord]) async throws -> [RunView] {
         var views = try await RunViewer(master: master).views(of: runs)
         guard wantsLastLines else { return views }
         let failures = zip(runs, views).filter { RunState.failures.contains($0.state) || $1.isLost }

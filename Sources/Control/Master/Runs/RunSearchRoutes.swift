@@ -19,7 +19,7 @@ struct RunSearchRoutes: RouteGroup {
 
     private func search(
         _ request: APIRequest<Nothing, RunSearchQuery, Nothing>
-    ) async throws(Problem) -> RunSearchView {
+    ) async throws -> RunSearchView {
         let query = request.query
         var logQuery = LogSearchQuery()
         logQuery.text = query.text

@@ -30,7 +30,7 @@ struct HistoryRoutes: RouteGroup {
 
     private func history(
         _ request: APIRequest<String, HistoryQuery, Nothing>
-    ) async throws(Problem) -> JobHistoryView {
+    ) async throws -> JobHistoryView {
         let start = try start(of: request.query)
         let limit = min(request.query.page.limit ?? 50, Self.pageLimit)
         let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
@@ -71,7 +71,7 @@ struct HistoryRoutes: RouteGroup {
         of job: UID,
         after times: [Instant],
         to facts: inout HistoryFacts
-    ) async throws(Problem) {
+    ) async throws {
         let kept = facts.common.job.spec.keep.runs
         for (index, time) in times.enumerated() {
             guard index < Self.readLimit else {
@@ -84,7 +84,7 @@ struct HistoryRoutes: RouteGroup {
         }
     }
 
-    private func start(of query: HistoryQuery) throws(Problem) -> HistoryCursor {
+    private func start(of query: HistoryQuery) throws -> HistoryCursor {
         var start = HistoryCursor(master.clock.now + Self.clockMargin)
         if let end = query.to { start = min(start, HistoryCursor(end)) }
         guard let text = query.page.cursor else { return start }
@@ -98,13 +98,13 @@ struct HistoryRoutes: RouteGroup {
         _ job: Job,
         first: (record: ObjectRecord, job: Job),
         as caller: Caller
-    ) async throws(Problem) -> HistoryFacts {
+    ) async throws -> HistoryFacts {
         let (now, root) = (master.clock.now, first.record.uid)
         let timeline = try await why.timeline(of: first.record, first.job)
         let schedule = timeline.scheduleInForce(at: now, of: job)
         var common = WhyFacts(of: record, job, at: now, by: schedule, now: now)
-        common.cursor = try await master.withStore { try await $0.cursors(of: [root])[root] }
-        common.waiting = try await master.withStore { try await $0.pendingStarts(of: record.uid) }
+        common.cursor = try await master.store.cursors(of: [root])[root]
+        common.waiting = try await master.store.pendingStarts(of: record.uid)
         common.placement = Placement(of: record, job, among: master.members)
         if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
         if !common.waiting.isEmpty {
@@ -125,7 +125,7 @@ struct HistoryRoutes: RouteGroup {
         through end: Instant,
         limit: Int,
         to facts: inout HistoryFacts
-    ) async throws(Problem) {
+    ) async throws {
         var filter = RunFilter()
         (filter.job, filter.through, filter.limit) = (job, end, max(limit, 50) + 2)
         filter.isByScheduledTime = true
@@ -160,18 +160,18 @@ struct HistoryRoutes: RouteGroup {
     private func completing(
         _ sample: [RunRecord],
         of key: RunKey
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         var filter = RunFilter()
         (filter.job, filter.from, filter.through) = (key.job, key.scheduledTime, key.scheduledTime)
         filter.isForDisplay = true
-        let step = try await master.withStore { try await $0.steps(of: [key])[0] }
+        let step = try await master.store.steps(of: [key])[0]
         guard let step, step.shards.count > 0 else {
             filter.limit = Self.shardLimit
             return try await master.runs(filter)
         }
         filter.states = [.open]
         var more = step.isFinished ? [] : try await master.runs(filter)
-        let failed = try await master.withStore { try await $0.failedPart(of: step, key) }
+        let failed = try await master.store.failedPart(of: step, key)
         if let failed { more.append(failed) }
         var seen: Set<RunID> = []
         return (more + sample).filter { seen.insert($0.id).inserted }
@@ -183,10 +183,8 @@ struct HistoryRoutes: RouteGroup {
         through end: Instant,
         limit: Int,
         _ facts: inout HistoryFacts
-    ) async throws(Problem) -> [SkipRange] {
-        let older = try await master.withStore {
-            try await $0.newestSkips(of: job, through: end, limit: limit + 1)
-        }
+    ) async throws -> [SkipRange] {
+        let older = try await master.store.newestSkips(of: job, through: end, limit: limit + 1)
         if older.count > limit, let last = older.last {
             facts.markUnread(before: min(last.through, last.from + .milliseconds(1)))
         }
@@ -198,14 +196,14 @@ struct HistoryRoutes: RouteGroup {
         through end: Instant,
         limit: Int,
         to facts: inout HistoryFacts
-    ) async throws(Problem) {
+    ) async throws {
         guard JobFlow(facts.common.job) != nil else { return }
         let all = facts.recordedTimes.union(facts.skips.map(\.through)).filter { $0 <= end }
         let times = all.sorted(by: >).prefix(limit)
         guard let oldest = times.last else { return }
         if all.count > limit { facts.markUnread(before: oldest) }
         let keys = times.map { RunKey(job: job, scheduledTime: $0) }
-        let steps = try await master.withStore { try await $0.steps(of: keys) }
+        let steps = try await master.store.steps(of: keys)
         for (time, step) in zip(times, steps) { facts.steps[time] = step }
     }
 
@@ -213,7 +211,7 @@ struct HistoryRoutes: RouteGroup {
     private func versions(
         of name: String,
         as caller: Caller
-    ) async throws(Problem) -> [JobVersionView] {
+    ) async throws -> [JobVersionView] {
         var found: [JobVersionView] = []
         while true {
             let before = found.last?.head.version ?? .max

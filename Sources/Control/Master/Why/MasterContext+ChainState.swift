@@ -12,7 +12,7 @@ extension MasterContext {
     /// The most open runs or skips that are read of one job.
     private static let jobWorkLimit = 100
 
-    func runsInProgress(of job: UID) async throws(Problem) -> [RunRecord] {
+    func runsInProgress(of job: UID) async throws -> [RunRecord] {
         try await runs(of: job, states: [.open], limit: Self.jobWorkLimit)
     }
 
@@ -24,7 +24,7 @@ extension MasterContext {
         along timeline: JobTimeline,
         cursor: Instant?,
         as caller: Caller
-    ) async throws(Problem) -> ChainState? {
+    ) async throws -> ChainState? {
         let steps = try await chainSteps(from: first)
         guard steps.count > 1 else { return nil }
         let now = clock.now
@@ -33,11 +33,13 @@ extension MasterContext {
         let isDue = (timeline.next(after: chain.cursor) ?? .endOfTime) <= now
         for var step in visible {
             let (uid, isFirst) = (step.uid, step.uid == first.record.uid)
-            step.waiting = try await withStore { try await $0.pendingStarts(of: uid) }
+            step.waiting = try await store.pendingStarts(of: uid)
             if !step.waiting.isEmpty || isFirst || step.job.isPaused(at: now) {
-                step.skips = try await withStore {
-                    try await $0.newestSkips(of: uid, through: now, limit: Self.jobWorkLimit)
-                }
+                step.skips = try await store.newestSkips(
+                    of: uid,
+                    through: now,
+                    limit: Self.jobWorkLimit
+                )
             }
             chain.steps.append(step)
         }
@@ -49,9 +51,7 @@ extension MasterContext {
             chain.steps[index].waits = waits[chain.steps[index].uid]
         }
         // Runs are read last, so that a start which is claimed meanwhile is not left out.
-        let recent = try await withStore {
-            try await $0.recentRuns(of: visible.map(\.uid), count: 1)
-        }
+        let recent = try await store.recentRuns(of: visible.map(\.uid), count: 1)
         chain.addOpenRuns(among: recent)
         return chain
     }
@@ -59,7 +59,7 @@ extension MasterContext {
     /// The jobs of the chain according to the replica; there are at most `JobGraph.limit`.
     private func chainSteps(
         from first: (record: ObjectRecord, job: Job)
-    ) async throws(Problem) -> [ChainState.Step] {
+    ) async throws -> [ChainState.Step] {
         var steps = [ChainState.Step(first.record.key.name, uid: first.record.uid, first.job)]
         var (names, seen) = (first.job.links.followers.keys.sorted()[...], Set<String>())
         while let name = names.popFirst() {

@@ -23,16 +23,16 @@ struct WhyRoutes: RouteGroup {
 
     private func why(
         _ request: APIRequest<String, WhyQuery, Nothing>
-    ) async throws(Problem) -> VerdictView {
+    ) async throws -> VerdictView {
         let (record, job) = try await find(request.path, as: caller(request))
         let now = master.clock.now
         let first = try await firstJob(of: record, job)
         let root = first.record.uid
-        let cursor = try await master.withStore { try await $0.cursors(of: [root])[root] }
+        let cursor = try await master.store.cursors(of: [root])[root]
         let steps = try await chainTimes(of: job, first: first)
 
         let timeline = try await timeline(of: first.record, first.job)
-        let waiting = try await master.withStore { try await $0.pendingStarts(of: record.uid) }
+        let waiting = try await master.store.pendingStarts(of: record.uid)
         let question = try await question(
             request.query.at,
             about: record.uid,
@@ -100,7 +100,7 @@ struct WhyRoutes: RouteGroup {
         _ record: ObjectRecord,
         _ facts: WhyFacts,
         along timeline: JobTimeline
-    ) async throws(Problem) -> Bool {
+    ) async throws -> Bool {
         guard facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt else {
             return false
         }
@@ -121,7 +121,7 @@ struct WhyRoutes: RouteGroup {
         steps: [Instant],
         waiting: [PendingStart],
         now: Instant
-    ) async throws(Problem) -> WhyQuestion {
+    ) async throws -> WhyQuestion {
         let manualStart = steps.last.flatMap {
             $0 > (timeline.instant(atOrBefore: now) ?? .epoch) ? $0 : nil
         }
@@ -150,7 +150,7 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The job's schedules over time, with its calendars.
-    func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline {
+    func timeline(of record: ObjectRecord, _ job: Job) async throws -> JobTimeline {
         let calendars = try await master.calendars.all(of: job, in: record.key.tenant)
         return JobTimeline(record: record, job: job, calendars: calendars, zones: master.zones)
     }
@@ -159,7 +159,7 @@ struct WhyRoutes: RouteGroup {
     func firstJob(
         of record: ObjectRecord,
         _ job: Job
-    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+    ) async throws -> (record: ObjectRecord, job: Job) {
         guard job.spec.isFollower, let name = job.spec.flow.after.keys.min() else {
             return (record, job)
         }
@@ -173,16 +173,16 @@ struct WhyRoutes: RouteGroup {
     func chainTimes(
         of job: Job,
         first: (record: ObjectRecord, job: Job)
-    ) async throws(Problem) -> [Instant] {
+    ) async throws -> [Instant] {
         guard JobFlow(first.job) != nil else { return [] }
         let (root, now) = (first.record.uid, master.clock.now)
         var keys: [RunKey] = []
         if job.spec.isFollower {
-            keys = try await master.withStore { try await $0.pendingStarts(of: root) }.map(\.key)
+            keys = try await master.store.pendingStarts(of: root).map(\.key)
             let open = RunFilter.matching(job: root, states: [.open], limit: Self.countLimit)
             keys += try await master.runs(open).map(\.key)
         }
-        let steps = try await master.withStore { try await $0.stepInstants(of: root) }
+        let steps = try await master.store.stepInstants(of: root)
         let past = steps.filter { !$0.isAhead(of: now) }
         return Set(past + keys.map(\.scheduledTime).filter { $0 <= now }).sorted()
     }
@@ -199,44 +199,40 @@ struct WhyRoutes: RouteGroup {
         of record: ObjectRecord,
         for caller: Caller,
         to facts: inout WhyFacts
-    ) async throws(Problem) {
+    ) async throws {
         if !facts.waiting.isEmpty {
             facts.openRuns = try await master.runsInProgress(of: record.uid)
         }
         facts.waits = try await master.waitReader(for: caller).waits(of: record, facts.job)
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
-        facts.step = try await master.withStore { try await $0.steps(of: [key])[0] }
+        facts.step = try await master.store.steps(of: [key])[0]
         guard let name = facts.job.spec.flow.pool else { return }
         let query = ClaimQuery(pools: [
             ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
         ])
-        let pool = try await master.withStore { try await $0.dryRunClaims(query) }.pools.values
+        let pool = try await master.store.dryRunClaims(query).pools.values
             .first
         facts.pool = pool.map { Reasons.why.poolUse(name, $0.used, $0.limit) }
         guard let pool, pool.used > 0, !facts.waiting.isEmpty, caller.app == nil else { return }
-        facts.poolHolders = try await master.withStore { try await $0.runs(inPool: query.pools[0]) }
+        facts.poolHolders = try await master.store.runs(inPool: query.pools[0])
     }
 
-    private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
-    {
+    private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws {
         let timers = try await master.editor.timerSummary().jobs[record.uid] ?? TimerSummary.Job()
         facts.timers = timers
         if facts.job.spec.hook != nil {
             let log = try await master.operations.deliveries.log(of: record.uid)
             facts.deliveries = log.summary(of: record.key.name)
         }
-        facts.timerFailures = try await master.withStore {
-            try await $0.timerFailures(of: record.uid)
-        }
-        facts.timerRetry = try await master.withStore {
-            try await $0.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason(
+        facts.timerFailures = try await master.store.timerFailures(of: record.uid)
+        facts.timerRetry = try await master.store.oldestRetriedTimers(of: [record.uid])[record.uid]?
+            .retryReason(
                 in: record.key.name
             )
-        }
     }
 
-    private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
+    private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws {
         let limits = try await master.editor.tenant(call.tenant).quotas
         for quota in [Quota.running, .starts] {
             guard let limit = limits[quota] else { continue }
@@ -251,8 +247,8 @@ struct WhyRoutes: RouteGroup {
     private func find(
         _ name: String,
         as caller: Caller
-    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
-        do throws(Problem) {
+    ) async throws -> (record: ObjectRecord, job: Job) {
+        do {
             return try await master.editor.job(name, tenant: caller.tenant)
         } catch {
             guard error.kind == .notFound else { throw error }
@@ -275,7 +271,7 @@ struct WhyRoutes: RouteGroup {
     private func addRecords(
         of record: ObjectRecord,
         to facts: inout WhyFacts
-    ) async throws(Problem) {
+    ) async throws {
         let at = facts.at
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
@@ -284,7 +280,7 @@ struct WhyRoutes: RouteGroup {
         if facts.skip?.reason == .overlap {
             facts.findOverlappingRun(among: try await runs(uid, in: (at - .seconds(86_400))...at))
         }
-        facts.cursor = try await master.withStore { try await $0.cursors(of: [uid])[uid] }
+        facts.cursor = try await master.store.cursors(of: [uid])[uid]
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
             facts.newerRuns = try await newerRuns(record.uid, than: at, facts.job.spec.keep.runs)
         }
@@ -304,12 +300,10 @@ struct WhyRoutes: RouteGroup {
         of job: UID,
         at time: Instant,
         isNeeded: Bool
-    ) async throws(Problem) -> SkipRange? {
+    ) async throws -> SkipRange? {
         let found = try await skips(of: job, covering: time)
         guard found.skips.isEmpty, isNeeded, !found.isComplete else { return found.skips.first }
-        return try await master.withStore {
-            try await $0.skips(of: job, from: time, through: time, limit: 1).first
-        }
+        return try await master.store.skips(of: job, from: time, through: time, limit: 1).first
     }
 
     /// The skipped ranges that contain `time`, as far as a bounded read finds them.
@@ -318,12 +312,15 @@ struct WhyRoutes: RouteGroup {
     func skips(
         of job: UID,
         covering time: Instant
-    ) async throws(Problem) -> (skips: [SkipRange], isComplete: Bool) {
+    ) async throws -> (skips: [SkipRange], isComplete: Bool) {
         var (next, isComplete) = ([SkipRange](), false)
         for limit in [10, Self.countLimit] where !isComplete {
-            next = try await master.withStore {
-                try await $0.skips(of: job, from: time, through: .endOfTime, limit: limit)
-            }
+            next = try await master.store.skips(
+                of: job,
+                from: time,
+                through: .endOfTime,
+                limit: limit
+            )
             isComplete = next.count < limit || !next.allSatisfy(\.mayBeInsideRange)
         }
         return (next.filter { $0.covers(time) }, isComplete)
@@ -336,13 +333,13 @@ struct WhyRoutes: RouteGroup {
     private func runs(
         _ job: UID,
         in range: ClosedRange<Instant>
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         var filter = RunFilter()
         filter.job = job
         filter.from = range.lowerBound
         filter.through = range.upperBound
         filter.isForDisplay = true
-        return try await master.withStore { try await $0.runs(filter) }
+        return try await master.store.runs(filter)
     }
 
     /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
@@ -350,7 +347,7 @@ struct WhyRoutes: RouteGroup {
         _ job: UID,
         than time: Instant,
         _ kept: Int
-    ) async throws(Problem) -> Int? {
+    ) async throws -> Int? {
         var filter = RunFilter()
         filter.job = job
         filter.from = time + .milliseconds(1)

@@ -23,7 +23,7 @@ package struct AppRegistry: OperationService {
     package let editor: Editor
 
     /// The hosts and processes that take no runs of `tenant`.
-    package func drained(in tenant: String) async throws(Problem) -> Set<String> {
+    package func drained(in tenant: String) async throws -> Set<String> {
         Set(try await ledger.values(under: LedgerKind.workerDrain.key(in: tenant)).map(\.name))
     }
 
@@ -33,7 +33,7 @@ package struct AppRegistry: OperationService {
         token: String?,
         of app: String,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         try caller.requireWorkerAccess(of: app)
         let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
         let now = clock.now
@@ -62,7 +62,7 @@ package struct AppRegistry: OperationService {
     }
 
     /// Refuses a new executor beyond its tenant's limit, and deletes some stale registrations.
-    private func ensureCapacity(in tenant: String, at now: Instant) async throws(Problem) {
+    private func ensureCapacity(in tenant: String, at now: Instant) async throws {
         let prefix = LedgerKind.executor.key(in: tenant)
         let all = try await ledger.values(under: prefix)
         let stale = all.filter { Self.isStale($1, at: now) }
@@ -75,7 +75,7 @@ package struct AppRegistry: OperationService {
     package func executors(
         of app: String? = nil,
         in tenant: String
-    ) async throws(Problem) -> [Executor] {
+    ) async throws -> [Executor] {
         let drained = try await drained(in: tenant)
         let prefix = LedgerKind.executor.key(app.map { $0 + " " } ?? "", in: tenant)
         var all = try await ledger.values(under: prefix).compactMap { _, entry -> Executor? in
@@ -114,7 +114,7 @@ package struct AppRegistry: OperationService {
     package func numbers(
         of wanted: [String: Int?],
         in tenant: String
-    ) async throws(Problem) -> [String: Int] {
+    ) async throws -> [String: Int] {
         let key = LedgerKind.executorGroups.key(tenant)
         return try await Ledger.retrying {
             let former = try await ledger.value(key)
@@ -142,7 +142,7 @@ package struct AppRegistry: OperationService {
     /// - Throws: If the store cannot be read.
     package func addingExecutors(
         _ jobs: [UID: JobDefinition]
-    ) async throws(Problem) -> [UID: JobDefinition] {
+    ) async throws -> [UID: JobDefinition] {
         var jobs = jobs
         var found: [AppName: [Executor]] = [:]
         for (uid, job) in jobs {

@@ -74,14 +74,14 @@ struct AppScope {
     func mayCreate(_ name: String) -> Bool { isOwn(name) || isCode && !name.contains("/") }
 
     /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
-    func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
+    func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws {
         let isFree = isNew && mayCreate(key.name)
         guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
         throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 
     /// Throws if any of `fields` is not allowed in this scope.
-    func requireListed(_ fields: [String], of job: String) throws(Problem) {
+    func requireListed(_ fields: [String], of job: String) throws {
         guard let field = fields.filter({ rules[$0] == nil }).min() else { return }
         throw refusal(job, Problems.apps.mayNotWrite(field))
     }
@@ -99,7 +99,7 @@ struct AppScope {
         to new: JobSpec,
         of job: String,
         after others: [String: JobSpec]
-    ) throws(Problem) {
+    ) throws {
         let before = old.map(JobDocument.encodeSpec)
         let after = JobDocument.encodeSpec(new)
         let fields = Self.changedMembers(from: before, to: after)

@@ -13,7 +13,7 @@ extension AppService {
     /// Refuses a new app beyond its tenant's limit, unless an abandoned one can be evicted.
     ///
     /// - Complexity: O(apps of the tenant), and at the limit O(jobs of the idle apps).
-    func ensureAppCapacity(in tenant: String) async throws(Problem) {
+    func ensureAppCapacity(in tenant: String) async throws {
         let prefix = LedgerKind.workerSets.key(in: tenant)
         var range = LedgerRange(under: prefix)
         var count = 0
@@ -38,7 +38,7 @@ extension AppService {
     }
 
     /// Removes what `app` has declared if it is idle and none of its jobs is left.
-    private func evictIfAbandoned(_ app: String, in tenant: String) async throws(Problem) -> Bool {
+    private func evictIfAbandoned(_ app: String, in tenant: String) async throws -> Bool {
         let codeKey = LedgerKind.workerCode.key(app, in: tenant)
         let setsKey = LedgerKind.workerSets.key(app, in: tenant)
         let keys = AppState.kinds.map { $0.key(app, in: tenant) }

@@ -19,7 +19,7 @@ extension AppService {
         _ isPaused: Bool,
         app: String,
         as caller: Caller
-    ) async throws(Problem) -> [String] {
+    ) async throws -> [String] {
         try caller.require(isPaused ? .pauseJob : .resumeJob)
         try caller.requireWholeTenant()
         var names: [String] = []
@@ -40,7 +40,7 @@ extension AppService {
         app: String,
         besides done: Set<String>,
         as caller: Caller
-    ) async throws(Problem) -> (names: [String], isLast: Bool) {
+    ) async throws -> (names: [String], isLast: Bool) {
         let found = try await editor.firstJobs(in: caller.tenant) { name, spec in
             spec.task.app == app && !done.contains(name)
         }
@@ -71,7 +71,7 @@ extension AppService {
         _ isDrained: Bool,
         host: String,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         try caller.require(.pauseJob)
         try caller.requireWholeTenant()
         guard host.utf8.count <= 255, host == host.sanitized else {
@@ -95,7 +95,7 @@ extension AppService {
     package func jobs(
         in tenant: String,
         where isWanted: (JobSpec) -> Bool
-    ) async throws(Problem) -> [StoredJob] {
+    ) async throws -> [StoredJob] {
         let found = try await editor.firstJobs(in: tenant) { _, spec in isWanted(spec) }
         guard found.fits else {
             throw Problems.apps.jobsTooLarge(SizeText.format(Limits.unpagedJobsBytes))
@@ -112,7 +112,7 @@ extension Editor {
     package func firstJobs(
         in tenant: String,
         where isWanted: (String, JobSpec) -> Bool
-    ) async throws(Problem) -> (jobs: [StoredJob], fits: Bool) {
+    ) async throws -> (jobs: [StoredJob], fits: Bool) {
         try await catchUp()
         var found: [StoredJob] = []
         var budget = ByteBudget(Limits.unpagedJobsBytes)

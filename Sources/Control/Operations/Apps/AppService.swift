@@ -34,7 +34,7 @@ package struct AppService: OperationService {
         liveWorkers: @escaping @Sendable () async -> LiveWorkers = { .unknown },
         timings: Timings = Timings(),
         as caller: Caller
-    ) async throws(Problem) -> DeclarationView {
+    ) async throws -> DeclarationView {
         try caller.requireWorkerAccess(of: app)
         if caller.role != .worker { try caller.require(.editJob) }
         if let name = caller.process, !(1...255 ~= name.utf8.count && name == name.sanitized) {
@@ -42,7 +42,7 @@ package struct AppService: OperationService {
         }
         // Code has a worker's rights, whatever token it has been given.
         let worker = caller.asWorker(of: app)
-        do throws(Problem) {
+        do {
             let code = try await read(items, of: app, build: build, as: worker)
             return try await Ledger.retrying {
                 var attempt = DeclarationAttempt(
@@ -54,7 +54,7 @@ package struct AppService: OperationService {
                     code: code,
                     state: try await AppState(of: AppName(app, in: worker.tenant), in: ledger)
                 )
-                do throws(Problem) {
+                do {
                     return try await attempt.run(beside: newestLiveBuild)
                 } catch { throw error.isEditConflict ? Problem.concurrentChange : error }
             }
@@ -68,7 +68,7 @@ package struct AppService: OperationService {
     package func declarations(
         _ query: WorkersQuery,
         in tenant: String
-    ) async throws(Problem) -> [AppDeclarationView] {
+    ) async throws -> [AppDeclarationView] {
         let prefix = LedgerKind.workerLog.key(in: tenant)
         let cursor = query.page.cursor ?? ""
         func views(_ stored: Value?, of app: String) -> [AppDeclarationView] {

@@ -40,7 +40,7 @@ struct AppState {
     /// The present name for each former name of a job that the code has renamed.
     var newNames: [String: NewName]
 
-    init(of app: AppName, in ledger: Ledger) async throws(Problem) {
+    init(of app: AppName, in ledger: Ledger) async throws {
         self.init(app, try await ledger.values(Self.kinds.map { $0.key(app.name, in: app.tenant) }))
     }
 

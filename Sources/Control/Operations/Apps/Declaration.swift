@@ -46,7 +46,7 @@ struct Declaration {
     /// Leaves out the job `name` because of `problem`.
     ///
     /// - Throws: `problem`, if it is transient or the library is too old to read a partial result.
-    mutating func refuse(_ name: String, _ problem: Problem) throws(Problem) {
+    mutating func refuse(_ name: String, _ problem: Problem) throws {
         guard process != nil, !problem.isTransient else { throw problem }
         specs[name] = nil
         refused[name] = problem
@@ -93,7 +93,7 @@ extension AppService {
         of app: String,
         build: Int,
         as caller: Caller
-    ) async throws(Problem) -> Declaration {
+    ) async throws -> Declaration {
         let bytes = JSON.bytes(.array(items.sorted { $0.text("name") < $1.text("name") }))
         guard items.count <= Limits.declaredJobs, bytes.count <= Limits.declaredBytes else {
             throw Problems.apps.tooMuchDeclared(Limits.declaredJobs, Limits.declaredBytes >> 10)
@@ -105,7 +105,7 @@ extension AppService {
         let names = items.map { $0.text("name") }
         for (index, item) in items.enumerated() {
             let (name, pointer, written) = (names[index], "#/items/\(index)", item["spec"] ?? [:])
-            do throws(Problem) {
+            do {
                 if let listed = item["formerly"] {
                     // Even in an invalid list, these names keep their jobs from being paused.
                     let valid = (listed.array ?? [listed]).compactMap(\.string).filter {

@@ -11,7 +11,7 @@ extension DeclarationAttempt {
     /// Renames each job that exists only under a former name, in a commit of its own.
     ///
     /// The job keeps its spec, so it is valid even if the rest of the declaration never applies.
-    mutating func renameJobs() async throws(Problem) {
+    mutating func renameJobs() async throws {
         // Two processes that each list the other's name must not rename the job back and forth.
         let mayRenameBack = code.build != state.build || state.log.records[code.id] == nil
         for (name, formerNames) in code.formerNames.sorted(by: { $0.key < $1.key })
@@ -19,7 +19,7 @@ extension DeclarationAttempt {
             for former in formerNames {
                 guard let record = try await editor.current(caller.job(former)) else { continue }
                 guard try await editor.current(caller.job(name)) == nil else { break }
-                do throws(Problem) { try await rename(record, to: name) } catch {
+                do { try await rename(record, to: name) } catch {
                     try code.refuse(name, error)
                     break
                 }
@@ -32,7 +32,7 @@ extension DeclarationAttempt {
     /// If jobs exist under both names and the old one takes timers (one-off starts) but has no
     /// schedule or `after`, it stays declared so that its timers still run. Every declaration
     /// repeats these checks, since an outdated manifest may take a new name out of a policy.
-    mutating func reviewFormerNames() async throws(Problem) {
+    mutating func reviewFormerNames() async throws {
         guard !code.formerNames.isEmpty else { return }
         let policies = try await RenameService(editor: editor).policies(in: caller.tenant)
         for (name, formerNames) in code.formerNames where code.specs[name] != nil {
@@ -59,7 +59,7 @@ extension DeclarationAttempt {
     }
 
     /// Commits one rename, with the matching changes to other jobs, policies and the app's state.
-    private mutating func rename(_ record: ObjectRecord, to name: String) async throws(Problem) {
+    private mutating func rename(_ record: ObjectRecord, to name: String) async throws {
         let old = record.key.name
         guard case .worker(let task)? = record.jobSpec?.task, task.app == code.app else {
             throw Problems.apps.jobNotOwnedByApp(old, code.app)
@@ -104,7 +104,7 @@ extension DeclarationAttempt {
     ///
     /// A name is left alone if a job has it again, if the code declares both names, or if its
     /// build is later than the one that renamed the job.
-    mutating func usePresentNames() async throws(Problem) {
+    mutating func usePresentNames() async throws {
         var names = Set(code.specs.keys).union(code.refused.keys)
         let followed = Set(code.specs.values.flatMap { SpecMerge.outcomes(in: $0["after"]).keys })
         var newNames: [String: String] = [:]
@@ -127,7 +127,7 @@ extension DeclarationAttempt {
     }
 
     /// Puts the new names into `after` and the templates of a spec in its stored form.
-    private func adapt(_ stored: Value, to renames: JobRenames) throws(Problem) -> Value {
+    private func adapt(_ stored: Value, to renames: JobRenames) throws -> Value {
         guard SpecMerge.outcomes(in: stored["after"]).keys.contains(where: { renames[$0] != $0 })
         else { return stored }
         let old: JobSpec
@@ -149,7 +149,7 @@ extension Editor {
     package func record(
         _ key: ObjectKey,
         orRenamedBy app: String?
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         if let record = try await current(key) { return record }
         if let renamed = try await job(formerly: key, of: app) { return renamed }
         return try await record(key)
@@ -159,28 +159,24 @@ extension Editor {
     package func job(
         formerly key: ObjectKey,
         of app: String?
-    ) async throws(Problem) -> ObjectRecord? {
+    ) async throws -> ObjectRecord? {
         let renames = try await codeRenames(in: key.tenant, of: app)
-        return try await convertingErrors {
-            try await Self.job(formerly: key, among: renames) { try await current($0) }
-        }
+        return try await Self.job(formerly: key, among: renames) { try await current($0) }
     }
 
     /// Throws if one of `keys`, which share a tenant, forwards to a job of an app other than `app`.
-    func requireNotForwarding(_ keys: [ObjectKey], beside app: String) async throws(Problem) {
+    func requireNotForwarding(_ keys: [ObjectKey], beside app: String) async throws {
         guard let tenant = keys.first?.tenant else { return }
         let others = try await codeRenames(in: tenant, of: nil).filter { $0.name != app }
         for key in keys {
-            let job = try await convertingErrors {
-                try await Self.job(formerly: key, among: others) { try await current($0) }
-            }
+            let job = try await Self.job(formerly: key, among: others) { try await current($0) }
             guard job != nil else { continue }
             throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
         }
     }
 
     /// Reads the renames by the code of `app`, or of all apps.
-    func codeRenames(in tenant: String, of app: String?) async throws(Problem) -> CodeRenames {
+    func codeRenames(in tenant: String, of app: String?) async throws -> CodeRenames {
         let prefix = LedgerKind.workerRenames.key(in: tenant)
         guard let app else { return try await ledger.values(under: prefix) }
         return [(app, try await ledger.value(prefix + app) ?? .null)]

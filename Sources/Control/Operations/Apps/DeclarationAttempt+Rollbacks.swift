@@ -14,7 +14,7 @@ extension DeclarationAttempt {
     ///
     /// - Returns: The jobs that have changed, each in a commit of its own.
     @discardableResult
-    mutating func takeOverJobs(at now: Instant) async throws(Problem) -> Set<String> {
+    mutating func takeOverJobs(at now: Instant) async throws -> Set<String> {
         // Of many equal processes, only a few ask the nodes.
         guard code.process == nil || state.log.lists(code) else { return [] }
         var reports: LiveWorkers?
@@ -33,7 +33,7 @@ extension DeclarationAttempt {
             else { continue }
             // If this build's own spec is refused, only `worker.build` changes.
             for spec in [code.specs[name], present.spec].compactMap(\.self) {
-                do throws(Problem) {
+                do {
                     if try await replace(entry, of: name, by: spec) { changed.insert(name) }
                     break
                 } catch { try code.refuse(name, error) }
@@ -47,7 +47,7 @@ extension DeclarationAttempt {
         _ entry: Value,
         of name: String,
         by spec: Value
-    ) async throws(Problem) -> Bool {
+    ) async throws -> Bool {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard next.jobs[name] == entry else { throw .concurrentChange }
         var plan = DeclarationPlan(

@@ -33,7 +33,7 @@ struct DeclarationAttempt {
     var editor: Editor { service.editor }
 
     /// Applies the declaration, unless a newer build of the app is active.
-    mutating func run(beside newestLiveBuild: Int) async throws(Problem) -> DeclarationView {
+    mutating func run(beside newestLiveBuild: Int) async throws -> DeclarationView {
         if state.isNew { try await service.ensureAppCapacity(in: caller.tenant) }
         let now = editor.clock.now
         let isRecent = state.changedAt.duration(to: now) < Self.startupTime
@@ -75,7 +75,7 @@ struct DeclarationAttempt {
     private mutating func record(
         as outcome: AppDeclarationView.State,
         at now: Instant
-    ) async throws(Problem) {
+    ) async throws {
         guard !state.isNew else { return }
         let hadReports = state.log.hasReports
         state.sets.recordSuperseded(code.names, at: now)
@@ -85,8 +85,7 @@ struct DeclarationAttempt {
     }
 
     /// Commits the jobs that are not refused; returns `nil` if it has found more to refuse instead.
-    private mutating func apply(at now: Instant) async throws(Problem) -> [DeclarationPlan.Outcome]?
-    {
+    private mutating func apply(at now: Instant) async throws -> [DeclarationPlan.Outcome]? {
         var next = state
         next.build = code.build
         next.sets.declare(code.names, of: code.build, at: now)
@@ -123,7 +122,7 @@ struct DeclarationAttempt {
             state.isNew || !plan.edits.isEmpty || next.jobs != state.jobs
             || next.build != state.build || hasReports(state) && !hasReports(next)
         if isChanged { next.changedAt = editor.clock.now }
-        do throws(Problem) {
+        do {
             try await commit(plan.edits, next, endsIncident: isChanged && !next.log.hasReports)
         } catch {
             guard code.process != nil, !error.isTransient, try await refuseSome(of: plan.edits)
@@ -179,7 +178,7 @@ struct DeclarationAttempt {
         _ edits: [ObjectEdit],
         _ next: AppState,
         endsIncident: Bool
-    ) async throws(Problem) {
+    ) async throws {
         let refusals = RefusedRequests.Source.declaration.key(of: code.app, in: caller.tenant)
         let writes = next.writes + (endsIncident ? [.remove(refusals)] : [])
         if !edits.isEmpty {
@@ -194,7 +193,7 @@ struct DeclarationAttempt {
     /// A group that fails is halved. Failed edits are tried again for as long as others pass, since
     /// a job may need the one that it runs after. Updates go first, since creations beyond a quota
     /// can use up the dry runs.
-    private mutating func refuseSome(of edits: [ObjectEdit]) async throws(Problem) -> Bool {
+    private mutating func refuseSome(of edits: [ObjectEdit]) async throws -> Bool {
         var accepted: [ObjectEdit] = []
         var failures: [String: Problem] = [:]
         var pending = edits
@@ -204,7 +203,7 @@ struct DeclarationAttempt {
             var groups = [creations[...], updates[...]].filter { !$0.isEmpty }
             while let group = groups.popLast() {
                 dryRuns += 1
-                do throws(Problem) {
+                do {
                     _ = try await editor.change(accepted + group, as: caller, .dryRun)
                     accepted += group
                     for edit in group { failures[edit.key.name] = nil }

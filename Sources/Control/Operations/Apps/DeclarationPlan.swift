@@ -47,7 +47,7 @@ struct DeclarationPlan {
     mutating func planEdits(
         _ specs: [String: Value],
         sparing named: Set<String>
-    ) async throws(Problem) {
+    ) async throws {
         let names = Set(specs.keys).union(jobs.keys).sorted()
         var present: [String: StoredJob] = [:]
         var unreadable: [String: Problem] = [:]
@@ -63,7 +63,7 @@ struct DeclarationPlan {
         for name in names where specs[name] != nil || !named.contains(name) {
             let former = jobs[name].map(DeclaredSpec.init(entry:))
             let spec = specs[name].map { DeclaredSpec($0, of: build, replacing: former) }
-            do throws(Problem) {
+            do {
                 if let problem = unreadable[name] { throw problem }
                 if let stored = present[name] {
                     try await planChange(of: stored, to: spec)
@@ -84,7 +84,7 @@ struct DeclarationPlan {
         of name: String,
         _ declared: DeclaredSpec,
         isPaused: Bool
-    ) async throws(Problem) {
+    ) async throws {
         if let former = jobs.updateValue(declared.entry, forKey: name), former["dropped"] == nil,
             DeclaredSpec(entry: former).spec == declared.spec
         {
@@ -100,7 +100,7 @@ struct DeclarationPlan {
     private mutating func planChange(
         of stored: StoredJob,
         to spec: DeclaredSpec?
-    ) async throws(Problem) {
+    ) async throws {
         let (record, job) = stored
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {

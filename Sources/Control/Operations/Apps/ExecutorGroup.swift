@@ -34,7 +34,7 @@ extension AppRegistry {
     package func groups(
         of app: String? = nil,
         in tenant: String
-    ) async throws(Problem) -> [String: ExecutorGroup] {
+    ) async throws -> [String: ExecutorGroup] {
         let prefix = LedgerKind.savedGroup.key(in: tenant)
         guard let app else {
             let saved = try await ledger.values(under: prefix)
@@ -48,7 +48,7 @@ extension AppRegistry {
         _ group: ExecutorGroup?,
         of app: String,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         try caller.require(.editJob)
         let key = LedgerKind.savedGroup.key(app, in: caller.tenant)
         let others = try await groups(in: caller.tenant).filter { $0.key != app }

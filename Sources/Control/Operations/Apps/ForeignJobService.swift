@@ -41,7 +41,7 @@ package struct ForeignJobService: OperationService {
         leftOut: [String] = [],
         password: String? = nil,
         as caller: Caller
-    ) async throws(Problem) -> StoredJob {
+    ) async throws -> StoredJob {
         try caller.require(.editJob)
         try ObjectName.check(name)
         if let original { try Self.checkSize(of: original, beside: value) }
@@ -79,7 +79,7 @@ package struct ForeignJobService: OperationService {
     /// The original document of each job, with the spec that was converted from it.
     package func originals(
         of jobs: [ObjectKey]
-    ) async throws(Problem) -> [(document: Value, spec: Value)?] {
+    ) async throws -> [(document: Value, spec: Value)?] {
         let found = try await editor.originals(of: jobs)
         return jobs.map {
             found[Editor.originKey($0)].map { ($0["document"] ?? [:], $0["spec"] ?? [:]) }
@@ -87,13 +87,13 @@ package struct ForeignJobService: OperationService {
     }
 
     /// Warns of the ignored fields that another scheduler's client last sent for `job`.
-    package func clientWarnings(of job: ObjectKey) async throws(Problem) -> [Reason] {
+    package func clientWarnings(of job: ObjectKey) async throws -> [Reason] {
         let fields = try await ledger.value(Editor.originKey(job))?.texts(Self.leftOutKey) ?? []
         return fields.isEmpty ? [] : [Reasons.warnings.clientFieldsLeftOut(fields)]
     }
 
     /// Deletes a job, with its original document and its ``URLSecret``.
-    package func removeForeignJob(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
+    package func removeForeignJob(_ job: ObjectRecord, as caller: Caller) async throws {
         try caller.require(.editJob)
         _ = try await Ledger.retrying {
             let secret = try await removalOfPassword(of: job.key.name, as: caller)
@@ -108,7 +108,7 @@ package struct ForeignJobService: OperationService {
         of job: String,
         in spec: inout Value,
         as caller: Caller
-    ) async throws(Problem) -> [ObjectEdit] {
+    ) async throws -> [ObjectEdit] {
         let name = URLSecret.name(of: job)
         let reference = Value.string("secret:" + name)
         var secrets = spec["secrets"]?.object ?? [:]
@@ -129,12 +129,12 @@ package struct ForeignJobService: OperationService {
     private func removalOfPassword(
         of job: String,
         as caller: Caller
-    ) async throws(Problem) -> [ObjectEdit] {
+    ) async throws -> [ObjectEdit] {
         let key = caller.key(.secret, URLSecret.name(of: job))
         return try await editor.current(key).map { [Editor.delete($0, expecting: .any)] } ?? []
     }
 
-    private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
+    private static func checkSize(of original: Value, beside spec: Value) throws {
         let excess = JSON.bytes(original).count - JSON.bytes(spec).count
         guard excess > ignoredBytesLimit else { return }
         let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }

@@ -16,7 +16,7 @@ package struct PingService: OperationService {
     /// Finds the job whose ping URL ends in these 32 hexadecimal digits.
     ///
     /// They are the job's `ping.uuid`, or its uid if that field is not set.
-    package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
+    package func pingedJob(_ digits: String) async throws -> ObjectRecord? {
         if let record = try await editor.job(withUUID: digits) { return record }
         if try await editor.replica.object(uid: UID(digits)) == nil {
             try await editor.catchUp()
@@ -39,7 +39,7 @@ package struct PingService: OperationService {
         id: String,
         body: String,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         try caller.require(.startJob)
         try await Ledger.retrying {
             let former = try await ledger.value(PingState.prefix + job.uid.text)
@@ -62,7 +62,7 @@ package struct PingService: OperationService {
                 case .ping(let task) = job.spec.task,
                 let why = pings.downReason(task, of: job, zones: editor.zones, at: clock.now)
             else { return }
-            do throws(Problem) {
+            do {
                 try await record(.silence(why), of: found, after: state)
             } catch {
                 // A ping or another member may be faster, or the job may be busy or gone by now.
@@ -77,27 +77,25 @@ package struct PingService: OperationService {
         body: String = "",
         of job: ObjectRecord,
         after former: Value?
-    ) async throws(Problem) {
+    ) async throws {
         var state = PingState(former)
         let inputs = state.record(signal, id: id, body: body, at: clock.now)
         let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
         guard let inputs else { return try await ledger.post(writes) }
         let key = job.key
-        _ = try await withStore {
-            try await $0.addManualStart(
-                key,
-                id: .random,
-                author: "ping",
-                inputs: inputs,
-                posting: writes
-            )
-        }
+        _ = try await store.addManualStart(
+            key,
+            id: .random,
+            author: "ping",
+            inputs: inputs,
+            posting: writes
+        )
         await fleet.announceStarts()
     }
 }
 
 extension LeaseStore {
-    package func pingState(of uid: UID) async throws(Problem) -> PingState {
+    package func pingState(of uid: UID) async throws -> PingState {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }
 }
@@ -117,7 +115,7 @@ package struct PingDeadlines {
         _ job: Job,
         zones: ZoneCatalog,
         in store: any LeaseStore
-    ) async throws(Problem) {
+    ) async throws {
         guard case .ping(let task) = job.spec.task else { return nil }
         state = try await store.pingState(of: record.uid)
         (self.job, self.task, self.zones) = (job, task, zones)
@@ -147,14 +145,14 @@ package struct PingDeadlines {
 extension Editor {
     private static let uuids = LedgerKind.pingUUID.prefix
 
-    fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
+    fileprivate func job(withUUID digits: String) async throws -> ObjectRecord? {
         guard let entry = try await ledger.value(Self.uuids + digits) else { return nil }
         let key = ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
         return try await current(key).flatMap { PingTask($0.body)?.digits == digits ? $0 : nil }
     }
 
     /// The writes that update the UUID index, and delete the state of jobs that take no more pings.
-    func pingWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
+    func pingWrites(for steps: [Replacement]) async throws -> [LedgerWrite] {
         var (writes, named) = ([LedgerWrite](), Set<String>())
         for (edit, former) in steps where edit.key.kind == .job {
             let old = former.flatMap { PingTask($0.body) }

@@ -60,7 +60,7 @@ package struct Caller: Equatable, Sendable {
     ///
     /// A worker reports a run's outcome and the inputs of the jobs after it. So this requires a
     /// service's token for that app, or permission to edit the job anyway.
-    package func requireWorkerAccess(of name: String) throws(Problem) {
+    package func requireWorkerAccess(of name: String) throws {
         let isServiceOfApp = app != nil && !isUser && role != .reader
         let isAllowed = (app ?? name) == name && (isServiceOfApp || may(.editJob))
         guard !isAllowed else { return }
@@ -77,7 +77,7 @@ package struct Caller: Equatable, Sendable {
     }
 
     /// Refuses a caller who does not have `permission`.
-    package func require(_ permission: Permission) throws(Problem) {
+    package func require(_ permission: Permission) throws {
         guard !may(permission) else { return }
         if !permission.isAboutJobs { try requireWholeTenant() }
         let ofCluster = permission.isClusterWide
@@ -85,12 +85,12 @@ package struct Caller: Equatable, Sendable {
     }
 
     /// Refuses a caller who is restricted to an app, for something that all apps share.
-    package func requireWholeTenant() throws(Problem) {
+    package func requireWholeTenant() throws {
         if let app { throw Problems.apps.tokenForApp(app) }
     }
 
     /// Refuses a caller who does not see the job `name`, whether or not it exists.
-    package func requireOwn(job name: String) throws(Problem) {
+    package func requireOwn(job name: String) throws {
         guard let app, !filter.admits(name) else { return }
         throw Problems.apps.notOwnedByApp(ObjectKind.job.rawValue, name, app, app.lowercased())
     }

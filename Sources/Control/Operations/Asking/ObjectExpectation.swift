@@ -27,7 +27,7 @@ package enum ObjectExpectation: Equatable, Sendable {
     package func edit(
         of key: ObjectKey,
         on present: ObjectRecord?
-    ) throws(Problem) -> EditExpectation? {
+    ) throws -> EditExpectation? {
         switch self {
         case .anything: return nil
         case .absent: return .absent
@@ -41,13 +41,13 @@ package enum ObjectExpectation: Equatable, Sendable {
     }
 
     /// The edit that deletes `record` under this precondition.
-    func deletion(of record: ObjectRecord) throws(Problem) -> ObjectEdit {
+    func deletion(of record: ObjectRecord) throws -> ObjectEdit {
         let version = try edit(of: record.key, on: record)
         return Editor.delete(record, expecting: requiresExactState ? version ?? .any : .any)
     }
 
     /// Checks the version at once, for actions that don't write `present`, such as starting a run.
-    package func check(_ present: ObjectRecord) throws(Problem) {
+    package func check(_ present: ObjectRecord) throws {
         guard case .versions(let versions) = self, !versions.contains(present.version),
             let version = versions.first
         else { return }

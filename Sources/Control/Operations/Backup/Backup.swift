@@ -37,7 +37,7 @@ package struct Backup: OperationService {
     /// Starts a backup and returns its identity.
     ///
     /// - Throws: If a restore is unfinished, since the backup would be partial but look complete.
-    package func begin() async throws(Problem) -> BackupIdentity {
+    package func begin() async throws -> BackupIdentity {
         if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
@@ -51,15 +51,15 @@ package struct Backup: OperationService {
     package func objects(
         after key: ObjectKey?,
         since start: Revision
-    ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        let all = try await withStore { try await $0.snapshot(after: key, limit: Self.objectLimit) }
+    ) async throws -> (objects: [SavedObject], next: ObjectKey?) {
+        let all = try await store.snapshot(after: key, limit: Self.objectLimit)
         var budget = ByteBudget(Self.pageBytes)
         let fitting = all.records.prefix { budget.spend($0.body.count) }
         let page = all.records.prefix(max(1, fitting.count))
         // A deleted job still has its runs.
         let records = page.filter { $0.isDeleted ? $0.key.kind == .job : $0.key.kind.isBackedUp }
         let jobs = records.filter { $0.key.kind == .job }
-        let cursors = try await withStore { try await $0.cursors(of: jobs.map(\.uid)) }
+        let cursors = try await store.cursors(of: jobs.map(\.uid))
         let keys = Set(records.map(\.key))
         let named = try await newReferents(of: records, since: start)
         let objects = (named.filter { !keys.contains($0.key) } + records).map {
@@ -70,11 +70,11 @@ package struct Backup: OperationService {
     }
 
     /// Throws if a job was renamed since `start`, as paging by name could repeat or miss it.
-    private func requireNoRename(since start: Revision) async throws(Problem) {
+    private func requireNoRename(since start: Revision) async throws {
         let head = try await editor.storeRevision()
         var last: Revision? = start
         while let revision = last, revision < head {
-            let batches = try await withStore { try await $0.changes(after: revision, limit: 20) }
+            let batches = try await store.changes(after: revision, limit: 20)
             if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
                 throw Problems.renames.duringBackup(left.key.name)
             }
@@ -86,7 +86,7 @@ package struct Backup: OperationService {
     private func newReferents(
         of records: [ObjectRecord],
         since start: Revision
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         var keys: Set<ObjectKey> = []
         for record in records where record.revision > start {
             // Leave out jobs, which would need their cursors and their own references too.
@@ -106,28 +106,26 @@ package struct Backup: OperationService {
     /// A scheduled run that still waits to start counts as skipped.
     package func skips(
         at cursor: SkipCursor
-    ) async throws(Problem) -> (skips: [RunEvent], next: SkipCursor?) {
-        try await convertingErrors {
-            if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
-                let rest = try await skips(of: job, from: from)
-                return (rest.skips, rest.next)
-            }
-            let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
-            var found: [RunEvent] = []
-            let deadline = clock.now + Self.timeLimit
-            let waiting = try await store.startOutlook(perJob: 1).waitingJobs
-            for job in page where job.key.kind == .job {
-                if waiting.contains(job.uid) {
-                    found += try await store.pendingStarts(of: job.uid).compactMap(\.savedSkip)
-                }
-                let first = try await skips(of: job, from: .epoch)
-                found += first.skips
-                guard found.count < Self.skipLimit, clock.now < deadline else {
-                    return (found, first.next)
-                }
-            }
-            return (found, page.last.map { SkipCursor(job: $0.key) })
+    ) async throws -> (skips: [RunEvent], next: SkipCursor?) {
+        if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
+            let rest = try await skips(of: job, from: from)
+            return (rest.skips, rest.next)
         }
+        let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
+        var found: [RunEvent] = []
+        let deadline = clock.now + Self.timeLimit
+        let waiting = try await store.startOutlook(perJob: 1).waitingJobs
+        for job in page where job.key.kind == .job {
+            if waiting.contains(job.uid) {
+                found += try await store.pendingStarts(of: job.uid).compactMap(\.savedSkip)
+            }
+            let first = try await skips(of: job, from: .epoch)
+            found += first.skips
+            guard found.count < Self.skipLimit, clock.now < deadline else {
+                return (found, first.next)
+            }
+        }
+        return (found, page.last.map { SkipCursor(job: $0.key) })
     }
 
     private func skips(
@@ -143,7 +141,7 @@ package struct Backup: OperationService {
     }
 
     /// The entries that the restored cluster needs besides those of this cluster's ledger.
-    package func additionalEntries() async throws(Problem) -> [LedgerEntry] {
+    package func additionalEntries() async throws -> [LedgerEntry] {
         try await droppedWorkEntries() + payloadForms.unrecordedDefault()
     }
 
@@ -151,9 +149,9 @@ package struct Backup: OperationService {
     /// incidents.
     ///
     /// A backup contains neither, so these entries tell the operator what the restore has lost.
-    private func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
+    private func droppedWorkEntries() async throws -> [LedgerEntry] {
         var waiting: [ObjectKey] = []
-        for job in try await withStore({ try await $0.startOutlook(perJob: 1) }).waitingJobs {
+        for job in try await store.startOutlook(perJob: 1).waitingJobs {
             if let record = try await editor.replica.object(uid: job) { waiting.append(record.key) }
         }
         waiting.sort()
@@ -169,30 +167,28 @@ package struct Backup: OperationService {
     }
 
     /// At most `limit` runs of all tenants that are older than `run`, newest first.
-    package func runs(before run: RunID?, limit: Int) async throws(Problem) -> [RunRecord] {
+    package func runs(before run: RunID?, limit: Int) async throws -> [RunRecord] {
         let filter = RunFilter.matching(before: run, limit: limit)
-        return try await withStore { try await $0.runs(filter) }
+        return try await store.runs(filter)
     }
 
     /// A page of timers after `last`, in any state; an empty page is the end.
     ///
     /// Finished timers are included because they keep a retried request from starting anything.
-    package func timers(after last: TimerID?) async throws(Problem) -> [TimerRecord] {
+    package func timers(after last: TimerID?) async throws -> [TimerRecord] {
         var page: [TimerRecord] = []
         var budget = ByteBudget(Self.pageBytes)
         let first = TimerQuery.all(after: last, limit: TimerPage.countLimit)
-        try await withStore { store in
-            try await store.scanTimers(from: first, bytes: Self.pageBytes) { timer in
-                let fits = budget.spend(timer.bytes.count + TimerKey.byteLimit)
-                if fits || page.isEmpty { page.append(timer) }
-                return fits
-            }
+        try await store.scanTimers(from: first, bytes: Self.pageBytes) { timer in
+            let fits = budget.spend(timer.bytes.count + TimerKey.byteLimit)
+            if fits || page.isEmpty { page.append(timer) }
+            return fits
         }
         return page
     }
 
     /// A page of the ledger (tenants, users, audit log and so on) after `key`; empty at the end.
-    package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
+    package func ledger(after key: String) async throws -> [LedgerEntry] {
         var page: [LedgerEntry] = []
         var budget = ByteBudget(Self.pageBytes)
         for (after, before, count) in Self.ledgerRanges {

@@ -55,7 +55,7 @@ package struct DroppedWork: Document {
         of jobs: [ObjectKey],
         during gap: (since: Instant, until: Instant) = (.epoch, .epoch),
         addedTo ledger: Ledger
-    ) async throws(Problem) -> [LedgerEntry] {
+    ) async throws -> [LedgerEntry] {
         var entries: [LedgerEntry] = []
         for (tenant, own) in Dictionary(grouping: jobs, by: \.tenant) {
             let key = kind.key(in: tenant)
@@ -86,7 +86,7 @@ package struct DroppedWork: Document {
 
 extension BackupService {
     /// Each tenant's unacknowledged losses from restores; empty while a restore is in progress.
-    package func droppedWork() async throws(Problem) -> [String: Reason] {
+    package func droppedWork() async throws -> [String: Reason] {
         let all = try await ledger.values(under: LedgerKind.droppedWork.prefix).compactMap {
             DroppedWork(complete: $0.value)
         }

@@ -39,7 +39,7 @@ extension Restore {
     package func oversized(
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]
-    ) async throws(Problem) -> [Piece] {
+    ) async throws -> [Piece] {
         if try await editor.unfinishedRestore() == nil { try await requireEmptyCluster() }
         var refused: [Piece] = []
         for item in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
@@ -53,9 +53,9 @@ extension Restore {
 
 extension Ledger {
     /// Tests a request size by writing and removing `bytes`, since etcd does not report its limit.
-    func acceptsRequest(ofBytes bytes: Int) async throws(Problem) -> Bool {
+    func acceptsRequest(ofBytes bytes: Int) async throws -> Bool {
         let key = LedgerKind.sizeProbe.prefix
-        do throws(Problem) {
+        do {
             try await post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
         } catch  where error.kind == .tooLarge {
             return false

@@ -26,7 +26,7 @@ package struct Restore: OperationService {
     /// that was backed up. `release` is the one that made the backup.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
-    package func begin(_ backup: BackupIdentity, release: String? = nil) async throws(Problem) {
+    package func begin(_ backup: BackupIdentity, release: String? = nil) async throws {
         if let unfinished = try await editor.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
@@ -35,20 +35,17 @@ package struct Restore: OperationService {
             try await commit(edit, auditing: "restore.begin", backup.id)
         }
         try await payloadForms.adoptDefault(ofBackupFrom: release)
-        try await convertingErrors {
-            // Starting a new history twice would lose the runs of jobs that are already restored.
-            guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
+        // Starting a new history twice would lose the runs of jobs that are already restored.
+        if try await store.identify().head.revision.epoch <= backup.lastEpoch {
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
         }
         _ = await editor.tailer.catchUp()
     }
 
-    func requireEmptyCluster() async throws(Problem) {
+    func requireEmptyCluster() async throws {
         var last: ObjectKey?
         repeat {
-            let page = try await withStore {
-                try await $0.snapshot(after: last, limit: 200).records
-            }
+            let page = try await store.snapshot(after: last, limit: 200).records
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
                 let (key, kind) = (used.key, used.key.kind.rawValue)
                 throw Problems.restores.clusterNotEmpty(used.isDeleted, kind, key.name, key.tenant)
@@ -60,7 +57,7 @@ package struct Restore: OperationService {
     /// The backup with `id` that is being restored.
     ///
     /// - Throws: If its restore has not begun, or is over.
-    package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
+    package func backup(_ id: String) async throws -> BackupIdentity {
         guard let marker = try await editor.unfinishedRestore()?.mark, marker.id == id
         else {
             throw Problems.restores.noRestoreInProgress()
@@ -69,21 +66,21 @@ package struct Restore: OperationService {
     }
 
     /// Records runs and skips; see ``LeaseStore/restore(past:)``.
-    package func add(_ past: [RunEvent]) async throws(Problem) {
-        try await withStore { try await $0.restore(past: past) }
+    package func add(_ past: [RunEvent]) async throws {
+        try await store.restore(past: past)
     }
 
     /// Adds timers to their jobs, which must be restored first; ignores those of deleted jobs.
-    package func add(_ timers: [TimerRecord]) async throws(Problem) {
+    package func add(_ timers: [TimerRecord]) async throws {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
             let order = TimerOrder(.restore(own), of: job)
-            _ = try await withStore { try await $0.timers(order, posting: []) }
+            _ = try await store.timers(order, posting: [])
         }
     }
 
     /// Writes ledger entries, such as tenants, users and the audit log, replacing existing ones.
-    package func add(_ entries: [LedgerEntry]) async throws(Problem) {
-        do throws(Problem) {
+    package func add(_ entries: [LedgerEntry]) async throws {
+        do {
             try await ledger.post(entries.map { .put($0.key, $0.value) })
         } catch {
             throw error.naming(largestOf: entries.map { Piece($0) })
@@ -94,7 +91,7 @@ package struct Restore: OperationService {
         _ edit: ObjectEdit,
         auditing action: String,
         _ id: String
-    ) async throws(Problem) {
+    ) async throws {
         let entry = AuditEntry(action, id, by: caller.source, at: clock.now)
         _ = try await editor.commit([edit], as: caller, posting: [.audit(entry)])
     }
@@ -105,7 +102,7 @@ package struct Restore: OperationService {
     package func add(
         _ objects: [SavedObject],
         from backup: BackupIdentity
-    ) async throws(Problem) -> [ObjectKey] {
+    ) async throws -> [ObjectKey] {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
         let present = try await uids(of: objects.map(\.record.key))
@@ -127,7 +124,7 @@ package struct Restore: OperationService {
         // An earlier call has committed the page, and its jobs have been running since.
         if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
-        do throws(Problem) {
+        do {
             if !edits.isEmpty {
                 _ = try await editor.commit(edits, as: caller)
             }
@@ -142,11 +139,14 @@ package struct Restore: OperationService {
     ///
     /// Restoring a job marks the time between the backup and the restore as skipped, so this is the
     /// end of that skipped range.
-    private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
+    private func restoreTime(of job: SavedObject) async throws -> Instant? {
         let first = job.cursor + .milliseconds(1)
-        let skips = try await withStore {
-            try await $0.skips(of: job.record.uid, from: first, through: first, limit: 10)
-        }
+        let skips = try await store.skips(
+            of: job.record.uid,
+            from: first,
+            through: first,
+            limit: 10
+        )
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
     }
 
@@ -154,7 +154,7 @@ package struct Restore: OperationService {
     private func recordMissedTimes(
         of objects: [SavedObject],
         during gap: (since: Instant, until: Instant)
-    ) async throws(Problem) {
+    ) async throws {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
         _ = await editor.tailer.catchUp()
         var missed: [ObjectKey] = []
@@ -175,7 +175,7 @@ package struct Restore: OperationService {
     /// If restored, those would be newer than the removal, and seem to belong to the next tenant.
     private func withoutRemovedTenants(
         _ objects: [SavedObject]
-    ) async throws(Problem) -> [SavedObject] {
+    ) async throws -> [SavedObject] {
         var removals: [String: TenantRemoval] = [:]
         for tenant in Set(objects.map(\.record).filter(\.isDeleted).map(\.key.tenant)) {
             removals[tenant] = try await editor.tenancy.removal(of: tenant)
@@ -184,23 +184,21 @@ package struct Restore: OperationService {
     }
 
     /// The stored uids for `keys`; a page's keys are adjacent, so a few reads find them all.
-    private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
-        try await convertingErrors {
-            var found: [ObjectKey: UID] = [:]
-            var rest = keys.sorted()[...]
-            while let first = rest.first {
-                found[first] = try await store.object(first)?.uid
-                let following = try await store.snapshot(after: first, limit: rest.count).records
-                for record in following { found[record.key] = record.uid }
-                guard let last = following.last?.key else { break }
-                rest = rest.drop { $0 <= last }
-            }
-            return found
+    private func uids(of keys: [ObjectKey]) async throws -> [ObjectKey: UID] {
+        var found: [ObjectKey: UID] = [:]
+        var rest = keys.sorted()[...]
+        while let first = rest.first {
+            found[first] = try await store.object(first)?.uid
+            let following = try await store.snapshot(after: first, limit: rest.count).records
+            for record in following { found[record.key] = record.uid }
+            guard let last = following.last?.key else { break }
+            rest = rest.drop { $0 <= last }
         }
+        return found
     }
 
     /// Ends the restore of backup `id` if it is in progress, and returns the job list's revision.
-    package func finish(_ id: String) async throws(Problem) -> Revision {
+    package func finish(_ id: String) async throws -> Revision {
         if let (marker, record) = try await editor.unfinishedRestore() {
             guard marker.id == id else { throw .unfinished(marker) }
             try await commit(Editor.delete(record), auditing: "restore.finish", id)
@@ -219,14 +217,13 @@ extension Problem {
 
 extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
-    func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
-    {
+    func unfinishedRestore() async throws -> (mark: BackupIdentity, record: ObjectRecord)? {
         guard let record = try await recordOrTombstone(Restore.key) else { return nil }
         return JSON.parseIfValid(record.body).flatMap { BackupIdentity($0) }.map { ($0, record) }
     }
 
     /// The error caused by an unfinished restore, according to this member's replica.
-    package func restoreProblem() async throws(Problem) -> Problem? {
+    package func restoreProblem() async throws -> Problem? {
         guard let record = try await replica.object(Restore.key), !record.isDeleted,
             let body = JSON.parseIfValid(record.body)
         else { return nil }

@@ -23,7 +23,7 @@ package actor CalendarCache {
     package func all(
         of use: CalendarUse,
         in tenant: String
-    ) async throws(Problem) -> [String: DatedCalendar] {
+    ) async throws -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
         for name in use.names {
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
@@ -45,7 +45,7 @@ package actor CalendarCache {
     package func all(
         of job: Job,
         in tenant: String
-    ) async throws(Problem) -> [String: DatedCalendar] {
+    ) async throws -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
         for use in Set(job.periods.compactMap(\.rules.calendar)) {
             found.merge(try await all(of: use, in: tenant)) { $1 }
@@ -58,7 +58,7 @@ package actor CalendarCache {
     /// - Complexity: O(jobs of the tenant); only jobs that use some calendar are decoded.
     package func jobs(
         using key: ObjectKey
-    ) async throws(Problem) -> [(name: String, use: CalendarUse)] {
+    ) async throws -> [(name: String, use: CalendarUse)] {
         var users: [(name: String, use: CalendarUse)] = []
         try await replica.forEach(.job, in: key.tenant) { record in
             // An unreadable job may still name the calendar that it uses.
@@ -81,7 +81,7 @@ extension CalendarCache {
         _ key: ObjectKey,
         besides others: Set<String> = [],
         at pointer: String
-    ) async throws(Problem) {
+    ) async throws {
         guard !spec.calendar.periods.isEmpty else { return }
         let users = try await jobs(using: key)
             .filter { $0.use.only == key.name && !others.contains($0.name) }.map(\.name)

@@ -20,7 +20,7 @@ struct CommitBudget {
     }
 
     /// Counts a new body and the one that it replaces, and throws if they do not fit.
-    mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
+    mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws {
         guard spend(bytes, replacing: former) else {
             throw Problems.edits.editTooLarge(SizeText.format(budget.limit))
         }

@@ -9,7 +9,7 @@ extension Editor {
     ///
     /// A header that the job already has may stay, so that such jobs from older releases can be
     /// paused, edited and applied again.
-    static func checkCredentials(_ steps: [Replacement]) throws(Problem) {
+    static func checkCredentials(_ steps: [Replacement]) throws {
         for (edit, former) in steps where edit.key.kind == .job {
             for header in credentialsInClear(edit.body)
             where !credentialsInClear(former?.body).contains(where: { $0 == header }) {

@@ -20,7 +20,7 @@ extension Editor {
     /// All jobs that `after` connects with the job `name`, without their tasks and parameters.
     ///
     /// - Complexity: One read of the store for each.
-    package func graph(around name: String, tenant: String) async throws(Problem) -> JobGraph {
+    package func graph(around name: String, tenant: String) async throws -> JobGraph {
         _ = try await job(name, tenant: tenant)
         return try JobGraph(try await linkedJobs(to: [name], in: tenant).mapValues(\.member))
     }
@@ -31,8 +31,8 @@ extension Editor {
     func linking(
         _ edits: [ObjectEdit],
         in tenant: String,
-        commit: ([Replacement], [LedgerWrite]) async throws(Problem) -> ChangeBatch
-    ) async throws(Problem) -> ChangeBatch {
+        commit: ([Replacement], [LedgerWrite]) async throws -> ChangeBatch
+    ) async throws -> ChangeBatch {
         if edits.contains(where: { $0.body != nil }) { try requireSupport(for: .flows) }
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying {
@@ -44,7 +44,7 @@ extension Editor {
             for case (let edit, let former?) in linked where edit.body == nil {
                 writes.append(.expire(FlowStep.prefix(of: former.uid), at: clock.now))
             }
-            do throws(Problem) {
+            do {
                 return try await commit(linked, writes + LedgerWrite.renew(key, guardValue))
             } catch {
                 guard error.kind == .changed, try await ledger.value(key) != guardValue
@@ -55,7 +55,7 @@ extension Editor {
     }
 
     /// Refuses an edit that needs `feature` while a member lacks it.
-    func requireSupport(for feature: ClusterFeature) throws(Problem) {
+    func requireSupport(for feature: ClusterFeature) throws {
         let outdated = fleet.lacking(feature)
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
     }
@@ -65,7 +65,7 @@ extension Editor {
         for feature: ClusterFeature,
         _ what: String,
         of name: String
-    ) throws(Problem) {
+    ) throws {
         let old = fleet.lacking(feature)
         guard old.isEmpty else { throw Problems.edits.releaseLacksFeature(name, what, old, "read") }
     }
@@ -78,7 +78,7 @@ extension Editor {
     private func link(
         _ edits: [ObjectEdit],
         in tenant: String
-    ) async throws(Problem) -> [Replacement] {
+    ) async throws -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
         let own = linked.filter { $0.0.key.kind == .job }.map {
@@ -126,7 +126,7 @@ extension Editor {
         in graph: JobGraph,
         of own: [EditedJob],
         beside stored: [String: LinkedJob]
-    ) async throws(Problem) {
+    ) async throws {
         var sizes = stored.mapValues(\.scheduleParameterBytes)
         for one in own { sizes[one.edit.key.name] = one.job?.spec.scheduleParameterBytes }
         let chains = Dictionary(grouping: graph.chainRoots.values, by: \.self)
@@ -149,7 +149,7 @@ extension Editor {
     private func neighbours(
         of own: [EditedJob],
         in tenant: String
-    ) async throws(Problem) -> [String: LinkedJob] {
+    ) async throws -> [String: LinkedJob] {
         let known = Dictionary(own.map { ($0.edit.key.name, $0.former) }) { first, _ in first }
         let named = own.flatMap {
             [$0.edit.key.name] + ($0.job?.spec.flow.after.keys.sorted() ?? [])
@@ -157,7 +157,7 @@ extension Editor {
         let isLimited = own.contains(where: \.grows)
         // A job costs a read of the store, however short it is.
         var budget = ByteBudget(Limits.graphBytes, minimumPart: 1_024)
-        func count(_ body: [UInt8]) throws(Problem) {
+        func count(_ body: [UInt8]) throws {
             guard isLimited, !budget.spend(body.count) else { return }
             throw Problems.edits.graphTooLarge(SizeText.format(budget.limit))
         }
@@ -172,7 +172,7 @@ extension Editor {
     private func poolWrites(
         for edits: [ObjectEdit],
         in tenant: String
-    ) async throws(Problem) -> [LedgerWrite] {
+    ) async throws -> [LedgerWrite] {
         let pools = edits.filter { $0.key.kind == .pool }
         let used = Set(edits.compactMap { $0.job?.spec.flow.pool })
         for name in used.subtracting(pools.map(\.key.name)).sorted()

@@ -12,7 +12,7 @@ extension Editor {
     private static let pendingJitterLimit = JobSpec.eraLimit - 2
 
     /// Refuses a jitter edit while a pending run's delay depends on too many earlier jitter edits.
-    func checkJitter(_ steps: [Replacement]) throws(Problem) {
+    func checkJitter(_ steps: [Replacement]) throws {
         let now = clock.now
         for (edit, former) in steps {
             guard let former, let job = edit.job,

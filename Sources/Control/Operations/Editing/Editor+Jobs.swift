@@ -10,7 +10,7 @@ extension Editor {
     /// Refuses edits that exceed the scope of a token that is restricted to an app.
     ///
     /// - Complexity: For such a caller, one read of the store for each job that `after` names.
-    func checkApp(_ steps: [Replacement], of caller: Caller) async throws(Problem) {
+    func checkApp(_ steps: [Replacement], of caller: Caller) async throws {
         guard let scope = AppScope(caller) else { return }
         var specs: [String: JobSpec] = [:]
         for (edit, former) in steps {
@@ -39,7 +39,7 @@ extension Editor {
     /// They would receive the results of a job outside the app, without having been granted them.
     ///
     /// - Complexity: For a job that leaves its app, one read of the store for each job after it.
-    func checkHandovers(_ steps: [Replacement]) async throws(Problem) {
+    func checkHandovers(_ steps: [Replacement]) async throws {
         for (edit, former) in steps {
             let key = edit.key
             guard let spec = edit.job?.spec, let old = former?.salvagedJob,
@@ -61,7 +61,7 @@ extension Editor {
     }
 
     /// Refuses edits that use a feature which some member's release does not support.
-    func checkReleases(_ steps: [Replacement]) async throws(Problem) {
+    func checkReleases(_ steps: [Replacement]) async throws {
         for feature in GatedFeature.all { try feature.check(steps, in: fleet) }
         guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
         let outdated = await fleet.remainingMembers(lacking: .storedSecrets)
@@ -73,7 +73,7 @@ extension Editor {
         onSaving spec: JobSpec,
         over present: ObjectRecord?,
         isRestored: Bool = false
-    ) async throws(Problem) -> [Reason] {
+    ) async throws -> [Reason] {
         let former = present?.jobSpec
         var notes = spec.notes(replacing: former)
         // Earlier releases accepted a command with a `#!` line, so it is not refused.

@@ -38,8 +38,8 @@ extension Editor {
         to names: [String],
         in tenant: String,
         knowing known: [String: ObjectRecord?] = [:],
-        count: ([UInt8]) throws(Problem) -> Void = { _ in }
-    ) async throws(Problem) -> [String: LinkedJob] {
+        count: ([UInt8]) throws -> Void = { _ in }
+    ) async throws -> [String: LinkedJob] {
         var found: [String: LinkedJob] = [:]
         var seen = Set(names)
         var rest = Array(seen)

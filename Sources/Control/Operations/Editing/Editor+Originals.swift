@@ -12,7 +12,7 @@ extension Editor {
     }
 
     /// The stored originals of `jobs`, keyed by ``originKey(_:)``.
-    func originals(of jobs: [ObjectKey]) async throws(Problem) -> [String: Value] {
+    func originals(of jobs: [ObjectKey]) async throws -> [String: Value] {
         var found: [String: Value] = [:]
         for batch in jobs.slices(ofAtMost: Self.originalsAtOnce) {
             found.merge(try await ledger.values(batch.map(Self.originKey))) { $1 }
@@ -27,7 +27,7 @@ extension Editor {
     func originalWrites(
         for steps: [Replacement],
         besides writes: [LedgerWrite]
-    ) async throws(Problem) -> [LedgerWrite] {
+    ) async throws -> [LedgerWrite] {
         let jobs = steps.filter { edit, former in
             edit.key.kind == .job && (edit.body == nil || former?.key != edit.key)
         }

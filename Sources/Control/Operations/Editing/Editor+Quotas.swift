@@ -8,14 +8,14 @@ package import Vocabulary
 
 extension Editor {
     /// Reads a tenant's settings, with one read of the store.
-    package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
+    package func tenant(_ name: String) async throws -> TenantSpec {
         try await ledger.tenant(name).spec
     }
 
     /// Refuses `edits` that would take their tenant over a quota; edits that add nothing pass.
     ///
     /// - Returns: Writes that make the commit fail if another master has added something meanwhile.
-    func admit(_ edits: [ObjectEdit]) async throws(Problem) -> [LedgerWrite] {
+    func admit(_ edits: [ObjectEdit]) async throws -> [LedgerWrite] {
         guard let first = edits.first(where: { $0.body != nil && $0.key.kind.quota != nil }) else {
             return []
         }
@@ -45,17 +45,17 @@ extension Editor {
     }
 
     /// Waits until this member's replica has everything that the store had at the call.
-    func catchUp() async throws(Problem) {
+    func catchUp() async throws {
         try await catchUp(to: storeRevision())
     }
 
     /// The current revision of the job list in the store.
-    func storeRevision() async throws(Problem) -> Revision {
-        try await convertingErrors { try await store.identify().head.revision }
+    func storeRevision() async throws -> Revision {
+        try await store.identify().head.revision
     }
 
     /// Waits until this member's replica has reached `head`.
-    package func catchUp(to head: Revision) async throws(Problem) {
+    package func catchUp(to head: Revision) async throws {
         // Retry, since a shared pull fails for all callers if the one that began it is cancelled.
         var pulls = 0
         while await replica.position().revision < head {
@@ -70,12 +70,12 @@ extension Editor {
     /// How much of `quota` a tenant uses now.
     ///
     /// - Complexity: O(items counted); for log space, every job is read.
-    package func use(of quota: Quota, in tenant: String) async throws(Problem) -> Int {
+    package func use(of quota: Quota, in tenant: String) async throws -> Int {
         var sum = 0
         switch quota {
         case .jobs, .calendars, .channels, .templates, .policies, .pools, .secrets:
             guard let kind = quota.kind else { preconditionFailure("\(quota) counts no kind") }
-            sum = try await convertingErrors { try await replica.count(kind: kind, tenant: tenant) }
+            sum = try await replica.count(kind: kind, tenant: tenant)
         case .users:
             let accounts = Accounts(store: store) { [clock] in clock.now }
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
@@ -92,12 +92,11 @@ extension Editor {
                 sum += TokenScope($0)?.tenant == tenant ? 1 : 0
             }
         case .running:
-            sum = try await convertingErrors {
+            sum =
                 try await store.openRuns { $0.tenant = tenant }.count
-                    + store.openTimerRuns(in: tenant).count
-            }
+                + store.openTimerRuns(in: tenant).count
         case .starts:
-            sum = try await convertingErrors { try await store.starts(of: tenant, at: clock.now) }
+            sum = try await store.starts(of: tenant, at: clock.now)
         }
         return sum
     }
@@ -105,7 +104,7 @@ extension Editor {
 
 extension Quota {
     /// Throws if adding `more` to `used` would take `tenant` over `limit`.
-    func requireCapacity(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
+    func requireCapacity(for more: Int, used: Int, limit: Int, in tenant: String) throws {
         guard used + more > limit else { return }
         let (allowed, present, added) = (formatted(limit), formatted(used), formatted(more))
         let wanted = formatted(used + more)

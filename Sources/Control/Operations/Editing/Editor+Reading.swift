@@ -12,29 +12,29 @@ package typealias StoredJob = (record: ObjectRecord, job: Job)
 
 extension Editor {
     /// Reads the object from the store; `nil` if it is missing or deleted.
-    package func current(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
+    package func current(_ key: ObjectKey) async throws -> ObjectRecord? {
         try await recordOrTombstone(key).flatMap { $0.isDeleted ? nil : $0 }
     }
 
-    func recordOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        try await convertingErrors { try await store.object(key) }
+    func recordOrTombstone(_ key: ObjectKey) async throws -> ObjectRecord? {
+        try await store.object(key)
     }
 
     /// Reads the record at `key` from the store, without decoding it.
     ///
     /// If it is missing or deleted, throws an error that suggests a similar name.
-    package func record(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
+    package func record(_ key: ObjectKey) async throws -> ObjectRecord {
         if let record = try await current(key) { return record }
         let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
         throw Problems.general.noSuchObject(key.kind.rawValue, key.name, key.tenant, near)
     }
 
-    package func job(_ name: String, tenant: String) async throws(Problem) -> StoredJob {
+    package func job(_ name: String, tenant: String) async throws -> StoredJob {
         let record = try await record(ObjectKey(tenant: tenant, kind: .job, name: name))
         return (record, try Self.decode(record))
     }
 
-    package static func decode(_ record: ObjectRecord) throws(Problem) -> Job {
+    package static func decode(_ record: ObjectRecord) throws -> Job {
         do {
             return try JobDocument.decodeBody(record.body)
         } catch {
@@ -43,8 +43,7 @@ extension Editor {
     }
 
     /// Decodes as much of a job as possible, so that it can be paused, resumed or replaced.
-    static func salvage(_ record: ObjectRecord) throws(Problem) -> (job: Job, errors: [FieldError])
-    {
+    static func salvage(_ record: ObjectRecord) throws -> (job: Job, errors: [FieldError]) {
         if let (job, errors) = JobDocument.salvage(record.body) { return (job, errors) }
         // Nothing could be salvaged, so let `decode` throw the reason.
         return (try decode(record), [])
@@ -62,19 +61,19 @@ extension Editor {
     }
 
     /// The job's schedules over time, using the calendars in this member's replica.
-    func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline {
+    func timeline(of record: ObjectRecord, _ job: Job) async throws -> JobTimeline {
         let calendars = try await calendarCache.all(of: job, in: record.key.tenant)
         return JobTimeline(record: record, job: job, calendars: calendars, zones: zones)
     }
 
     /// Parses a user's calendar spec, which is at `pointer` in the request.
-    static func calendarSpec(_ value: Value, at pointer: String) throws(Problem) -> CalendarSpec {
+    static func calendarSpec(_ value: Value, at pointer: String) throws -> CalendarSpec {
         do { return try CalendarDocument.decodeSpec(value) } catch {
             throw Problem(error, pointer: pointer)
         }
     }
 
-    static func decodeCalendar(_ record: ObjectRecord) throws(Problem) -> CalendarBody {
+    static func decodeCalendar(_ record: ObjectRecord) throws -> CalendarBody {
         do {
             return try CalendarDocument.decodeBody(record.body)
         } catch {
@@ -96,7 +95,7 @@ extension Editor {
         replacing present: ObjectRecord? = nil,
         tenant: String,
         at pointer: String = "#/spec"
-    ) async throws(Problem) -> JobSpec {
+    ) async throws -> JobSpec {
         var reader = JobSpecReader(self, tenant: tenant)
         return try await reader.read(value, replacing: present, at: pointer)
     }
@@ -119,7 +118,7 @@ extension Editor {
     package func calendars(
         _ use: CalendarUse,
         tenant: String
-    ) async throws(Problem) -> [String: DayCalendar] {
+    ) async throws -> [String: DayCalendar] {
         var reader = JobSpecReader(self, tenant: tenant)
         return try await reader.calendars(use)
     }

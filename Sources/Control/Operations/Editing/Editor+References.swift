@@ -12,7 +12,7 @@ extension Editor {
     /// Refuses edits that add a reference to a missing secret, channel or template.
     ///
     /// - Complexity: One read of the store for each referenced object that is not in the edits.
-    func checkReferences(_ steps: [Replacement]) async throws(Problem) {
+    func checkReferences(_ steps: [Replacement]) async throws {
         var bodies: [ObjectKey: [UInt8]?] = [:]
         for (edit, _) in steps where edit.body != nil { bodies[edit.key] = edit.body }
         for (edit, former) in steps {
@@ -42,7 +42,7 @@ extension Editor {
         of user: ObjectKey,
         replacing former: ObjectRecord?,
         among bodies: inout [ObjectKey: [UInt8]?]
-    ) async throws(Problem) {
+    ) async throws {
         let title = "\(user.kind.rawValue)/\(user.name)"
         var missing: [Reference] = []
         for reference in references {
@@ -69,7 +69,7 @@ extension Editor {
     /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
     ///
     /// - Complexity: O(the tenant's objects that could refer to it), unless only jobs are deleted.
-    func requireUnused(after edits: [ObjectEdit]) async throws(Problem) {
+    func requireUnused(after edits: [ObjectEdit]) async throws {
         let edits = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
         // Deleted jobs are checked when the `after` links are updated; see `linking`.
         let deleted = Set(edits.filter { $1.body == nil && $0.kind != .job }.keys)

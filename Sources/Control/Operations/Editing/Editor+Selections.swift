@@ -13,7 +13,7 @@ extension Editor {
     package func candidates(
         for selectors: [JobSelector],
         in tenant: String
-    ) async throws(Problem) -> [JobSelector.Candidate] {
+    ) async throws -> [JobSelector.Candidate] {
         try await candidates(for: selectors, in: tenant, after: [])
     }
 
@@ -21,7 +21,7 @@ extension Editor {
         for selectors: [JobSelector],
         in tenant: String,
         after edits: [ObjectEdit]
-    ) async throws(Problem) -> [JobSelector.Candidate] {
+    ) async throws -> [JobSelector.Candidate] {
         let isByName = selectors.allSatisfy(\.isByName)
         let edits = edits.filter { $0.key.kind == .job }
         let replaced = Set(edits.map(\.sourceKey))
@@ -37,7 +37,7 @@ extension Editor {
     }
 
     /// Refuses to store `selector` while a member would not understand it.
-    func requireSupport(for selector: JobSelector, of name: String) throws(Problem) {
+    func requireSupport(for selector: JobSelector, of name: String) throws {
         guard !selector.hasOnlyPrefixes else { return }
         try requireSupport(for: .jobSelectors, GatedFeature.newTerms, of: name)
     }

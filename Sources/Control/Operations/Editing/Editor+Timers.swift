@@ -11,7 +11,7 @@ extension Editor {
     private static let checkedTimers = 200
 
     /// Refuses a job whose `after` names a job with timers, unless a webhook starts that chain.
-    func checkFollowersOfTimers(_ linked: [Replacement]) throws(Problem) {
+    func checkFollowersOfTimers(_ linked: [Replacement]) throws {
         try GatedFeature.hookChains.check(linked, in: fleet)
         for (edit, _) in linked {
             guard let job = edit.job, let timers = job.spec.timers,
@@ -30,7 +30,7 @@ extension Editor {
     ///
     /// - Complexity: One read of the store if a job loses its timers, and one for each job whose
     ///   parameters or payload requirement change.
-    func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
+    func checkTimers(_ steps: [Replacement], by caller: Caller) async throws {
         try GatedFeature.poolRate.check(steps, in: fleet)
         // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
         for step in steps where caller.role != .worker { try await checkWaitingTimers(step) }
@@ -47,30 +47,28 @@ extension Editor {
     }
 
     /// Refuses an edit that would make one of the job's next timers fail.
-    private func checkWaitingTimers(_ step: Replacement) async throws(Problem) {
+    private func checkWaitingTimers(_ step: Replacement) async throws {
         let (edit, record) = step
         guard let new = edit.job?.spec, new.timers != nil, let record, let old = record.jobSpec,
             old.timers != nil,
             old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload
         else { return }
         var refusal: Problem?
-        try await convertingErrors {
-            try await store.scanTimers(of: record.uid, .waiting, limit: Self.checkedTimers) {
-                timer in
-                let inputs = timer.plan.data.inputs
-                guard let why = new.validationError(of: inputs, fromTimer: true),
-                    old.validationError(of: inputs, fromTimer: true) == nil
-                else { return true }
-                refusal = Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
-                return false
-            }
+        try await store.scanTimers(of: record.uid, .waiting, limit: Self.checkedTimers) {
+            timer in
+            let inputs = timer.plan.data.inputs
+            guard let why = new.validationError(of: inputs, fromTimer: true),
+                old.validationError(of: inputs, fromTimer: true) == nil
+            else { return true }
+            refusal = Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
+            return false
         }
         if let refusal { throw refusal }
     }
 
     /// How many timers each job of the cluster has.
-    package func timerSummary() async throws(Problem) -> TimerSummary {
-        try await convertingErrors { try await store.timerSummary() }
+    package func timerSummary() async throws -> TimerSummary {
+        try await store.timerSummary()
     }
 }
 

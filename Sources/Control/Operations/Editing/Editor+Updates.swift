@@ -66,7 +66,7 @@ extension Editor {
         all updates: [ObjectUpdate],
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> [WrittenObject] {
+    ) async throws -> [WrittenObject] {
         try await update(updates, as: caller, intent) { refusal, index in
             refusal.errors.isEmpty
                 ? refusal.at("#/items/\(index)/name")
@@ -79,7 +79,7 @@ extension Editor {
         _ one: ObjectUpdate,
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try await update([one], as: caller, intent) { refusal, _ in refusal }[0]
     }
 
@@ -88,7 +88,7 @@ extension Editor {
         as caller: Caller,
         _ intent: Intent,
         locating: (Problem, _ index: Int) -> Problem
-    ) async throws(Problem) -> [WrittenObject] {
+    ) async throws -> [WrittenObject] {
         let expectation = updates.map(\.expectation).first { !$0.requiresExactState }
         return try await retryingConflicts(expectation ?? .absent) {
             let moment = await clock.timestamp()
@@ -96,8 +96,8 @@ extension Editor {
             var planned: [(present: ObjectRecord?, plan: ObjectUpdate.Plan)] = []
             for (index, update) in updates.enumerated() {
                 let present = try await current(update.key)
-                do throws(Problem) {
-                    let plan = try await convertingErrors { try await update.plan(present, moment) }
+                do {
+                    let plan = try await update.plan(present, moment)
                     if plan.edit == nil, let present { try update.expectation.check(present) }
                     planned.append((present, plan))
                 } catch { throw locating(error, index) }

@@ -37,7 +37,7 @@ package struct Editor: Sendable {
         _ intent: Intent,
         tolerating known: [FieldError] = [],
         posting writes: [LedgerWrite] = []
-    ) async throws(Problem) -> ChangeBatch {
+    ) async throws -> ChangeBatch {
         let edits = inCompatibleForm(edits)
         var budget = CommitBudget()
         var steps: [Replacement] = []
@@ -58,7 +58,7 @@ package struct Editor: Sendable {
             return try await change(steps, guarded: writes, as: caller, intent)
         }
         try await checkHandovers(steps)
-        return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
+        return try await linking(edits, in: caller.tenant) { linked, guards in
             try checkFollowersOfTimers(linked)
             let all = try await guards + writes + pingWrites(for: linked) + stepWrites(for: linked)
             return try await change(linked, guarded: all, as: caller, intent)
@@ -75,7 +75,7 @@ package struct Editor: Sendable {
         guarded ownGuards: [LedgerWrite],
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> ChangeBatch {
+    ) async throws -> ChangeBatch {
         let edits = steps.map(\.0)
         guard case .change(let id) = intent else {
             try await tenancy.announce(edits.growingTenants)
@@ -84,12 +84,12 @@ package struct Editor: Sendable {
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
         let writes = steps.flatMap(trail.writes)
-        func attempt() async throws(Problem) -> ChangeBatch {
+        func attempt() async throws -> ChangeBatch {
             let additions = try await tenancy.admit(to: edits.growingTenants)
             let origins = try await originalWrites(for: steps, besides: ownGuards)
             let forms = try await PayloadForms(editor: self).writes(for: steps, by: caller)
             let guards = try await admit(edits) + ownGuards + additions + origins + forms
-            do throws(Problem) {
+            do {
                 return try await commit(edits, id: id, as: caller, posting: guards + writes)
             } catch  where error.kind == .tooLarge {
                 // etcd allows 1.5 MiB per request, so retry with a single short audit entry.
@@ -102,7 +102,7 @@ package struct Editor: Sendable {
     }
 
     /// The record that `edit` replaces, which is usually found in this member's replica.
-    private func replaced(by edit: ObjectEdit) async throws(Problem) -> ObjectRecord? {
+    private func replaced(by edit: ObjectEdit) async throws -> ObjectRecord? {
         if edit.expecting == .absent { return nil }
         if let record = await ifSuccessful({ try await replica.record(edit.key) }),
             edit.expecting == .version(record.version)
@@ -118,7 +118,7 @@ package struct Editor: Sendable {
         as caller: Caller,
         _ intent: Intent,
         tolerating known: [FieldError] = []
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         let batch = try await change([edit], as: caller, intent, tolerating: known)
         guard let record = batch.records.first else {
             throw Problems.edits.commitEmpty()
@@ -135,13 +135,13 @@ package struct Editor: Sendable {
         id: RequestID = .random,
         as caller: Caller,
         posting writes: [LedgerWrite] = []
-    ) async throws(Problem) -> ChangeBatch {
+    ) async throws -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
         let createsJob = edits.contains {
             $0.key.kind == .job && $0.expecting == .absent && $0.body != nil
         }
         if createsJob { try clock.requireAccurateClock() }
-        let batch = try await retryingUnknownOutcome {
+        let batch = try await repeatingUnknownOutcome {
             try await store.commit(edits, id: id, author: caller.author, posting: writes)
         }
         // A failure here costs speed only: the nodes also read all changes from the store's log.
@@ -158,22 +158,20 @@ package struct Editor: Sendable {
     private func plan(
         _ edits: [ObjectEdit],
         author: String
-    ) async throws(Problem) -> ChangeBatch {
+    ) async throws -> ChangeBatch {
         let position = await replica.position()
         let commitInfo = CommitInfo(revision: position.revision, at: clock.now, author: author)
         var records: [ObjectRecord] = []
-        try await convertingErrors {
-            for edit in edits {
-                let current = try await store.object(edit.key)
-                let source = edit.formerKey == nil ? nil : try await store.object(edit.sourceKey)
-                records.append(try commitInfo.apply(edit, to: current, renaming: source))
-            }
+        for edit in edits {
+            let current = try await store.object(edit.key)
+            let source = edit.formerKey == nil ? nil : try await store.object(edit.sourceKey)
+            records.append(try commitInfo.apply(edit, to: current, renaming: source))
         }
         return ChangeBatch(previous: position, position: position, records: records)
     }
 
     /// Refuses an edit whose result could not be read back.
-    private static func checkBody(_ edit: ObjectEdit, tolerating: [FieldError]) throws(Problem) {
+    private static func checkBody(_ edit: ObjectEdit, tolerating: [FieldError]) throws {
         let errors = StoredBodyCheck.errors(of: edit).filter { !tolerating.contains($0) }
         guard let first = errors.first else { return }
         let problem = Problems.edits.wouldBeUnreadable(edit.key.name, first.reason)
@@ -243,13 +241,13 @@ extension Editor {
     func retryingConflicts<Answer: Sendable>(
         _ expectation: ObjectExpectation,
         _ change: () async throws -> Answer
-    ) async throws(Problem) -> Answer {
+    ) async throws -> Answer {
         for _ in 1..<Self.maximumAttempts {
-            do throws(Problem) { return try await convertingErrors(change) } catch {
+            do { return try await change() } catch {
                 guard !expectation.requiresExactState, error.isEditConflict else { throw error }
             }
         }
-        return try await convertingErrors(change)
+        return try await change()
     }
 }
 

@@ -10,7 +10,7 @@ internal import Vocabulary
 /// Reads former versions in small parts, since each may have megabytes.
 struct FormerVersions {
     /// Reads up to the given number of entries from the start of a ledger range.
-    typealias Read = @Sendable (LedgerRange, Int) async throws(Problem) -> [LedgerEntry]
+    typealias Read = @Sendable (LedgerRange, Int) async throws -> [LedgerEntry]
 
     private let prefix: String
     private let read: Read
@@ -29,7 +29,7 @@ struct FormerVersions {
     func newest(
         before end: Int64,
         limit: Int
-    ) async throws(Problem) -> (documents: [Value], isAll: Bool) {
+    ) async throws -> (documents: [Value], isAll: Bool) {
         guard let oldest = try await read(range(from: 0, before: end), 1).first.map(number) else {
             return ([], true)
         }
@@ -57,7 +57,7 @@ struct FormerVersions {
     }
 
     /// Calls `visit` with every version, oldest first.
-    func forEach(_ visit: (Value) -> Void) async throws(Problem) {
+    func forEach(_ visit: (Value) -> Void) async throws {
         try await forEachEntry(before: .max) { entry in
             if let document = Self.document(entry) { visit(document) }
         }
@@ -66,7 +66,7 @@ struct FormerVersions {
     private func forEachEntry(
         before end: Int64,
         _ visit: (LedgerEntry) -> Void
-    ) async throws(Problem) {
+    ) async throws {
         var range = range(from: 0, before: end)
         while true {
             let entries = try await read(range, EditTrail.versionsAtOnce)
@@ -94,7 +94,7 @@ struct FormerVersions {
 
 extension Editor {
     func formerVersions(of job: UID) -> FormerVersions {
-        FormerVersions(of: job) { range, limit async throws(Problem) in
+        FormerVersions(of: job) { range, limit in
             try await ledger.entries(in: range, limit: limit)
         }
     }
@@ -104,7 +104,7 @@ extension Editor {
         of job: ObjectRecord,
         since start: Instant,
         keeping present: Retention
-    ) async throws(Problem) -> Retention {
+    ) async throws -> Retention {
         guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
         var versions: [(head: ObjectHead, keep: Retention?)] = []
         try await formerVersions(of: job.uid).forEach { version in

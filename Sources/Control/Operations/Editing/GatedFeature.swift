@@ -99,7 +99,7 @@ struct GatedFeature: Sendable {
     }
 
     /// Refuses to add the feature while a member lacks it; an object that has it may keep it.
-    func check(_ steps: [Editor.Replacement], in fleet: any Fleet) throws(Problem) {
+    func check(_ steps: [Editor.Replacement], in fleet: any Fleet) throws {
         let outdated = fleet.lacking(feature)
         guard !outdated.isEmpty else { return }
         for (edit, former) in steps where kind == nil || edit.key.kind == kind {

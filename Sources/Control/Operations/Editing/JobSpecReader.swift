@@ -27,7 +27,7 @@ struct JobSpecReader {
         _ value: Value,
         replacing present: ObjectRecord?,
         at pointer: String
-    ) async throws(Problem) -> JobSpec {
+    ) async throws -> JobSpec {
         let zones = editor.zones
         var spec: JobSpec
         do {
@@ -50,7 +50,7 @@ struct JobSpecReader {
     }
 
     /// The calendars that `use` names, by name; those missing are left out.
-    mutating func calendars(_ use: CalendarUse) async throws(Problem) -> [String: DayCalendar] {
+    mutating func calendars(_ use: CalendarUse) async throws -> [String: DayCalendar] {
         let isFirst = stored.isEmpty
         var found: [String: DayCalendar] = [:]
         for name in use.names {
@@ -63,7 +63,7 @@ struct JobSpecReader {
                 guard budget.spend(record.body.count) || isFirst else {
                     throw Problems.edits.calendarsTooLarge(SizeText.format(budget.limit))
                 }
-                stored[name] = Result { () throws(Problem) in
+                stored[name] = Result {
                     try Editor.decodeCalendar(record).spec.calendar
                 }
             }

@@ -5,8 +5,8 @@ package import Vocabulary
 
 extension Replica {
     /// The object at `key` in this member's replica; `nil` only if there is none.
-    package nonisolated func object(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        try await convertingErrors { try await record(key) }
+    package nonisolated func object(_ key: ObjectKey) async throws -> ObjectRecord? {
+        try await record(key)
     }
 
     /// The next objects of a kind in key order, from this member's replica.
@@ -18,11 +18,9 @@ extension Replica {
         within filter: AppFilter = .all,
         after: ObjectKey?,
         limit: Int
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         guard let app = filter.app else {
-            return try await convertingErrors {
-                try await records(kind: kind, tenant: tenant, after: after, limit: limit)
-            }
+            return try await records(kind: kind, tenant: tenant, after: after, limit: limit)
         }
         guard let tenant else { return [] }
         // Names such as `APP-2` lie between `APP` and the names that begin with `APP/`.
@@ -41,7 +39,7 @@ extension Replica {
         within filter: AppFilter = .all,
         behind cursor: String?,
         limit: Int
-    ) async throws(Problem) -> ListPage<ObjectRecord> {
+    ) async throws -> ListPage<ObjectRecord> {
         var found = ListPage<ObjectRecord>(limit: limit)
         var after = cursor.map { ObjectKey(tenant: tenant, kind: kind, name: $0) }
         repeat {
@@ -63,7 +61,7 @@ extension Replica {
     }
 
     /// The tenants that have a job, with one read for each.
-    package nonisolated func tenantsWithJobs() async throws(Problem) -> [String] {
+    package nonisolated func tenantsWithJobs() async throws -> [String] {
         var tenants: [String] = []
         // No name has a tilde, which sorts after all its characters.
         while let next = try await page(
@@ -82,7 +80,7 @@ extension Replica {
         _ kind: ObjectKind,
         in tenant: String?,
         _ visit: (ObjectRecord) -> Void
-    ) async throws(Problem) {
+    ) async throws {
         var after: ObjectKey?
         repeat {
             let page = try await page(of: kind, in: tenant, after: after, limit: 1_000)

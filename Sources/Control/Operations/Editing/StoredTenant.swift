@@ -17,7 +17,7 @@ struct StoredTenant {
     static func keys(of name: String) -> [String] { [settings + name, laterQuotas + name] }
 
     /// Decodes the settings from the ledger's `entries` under ``keys(of:)``.
-    init(_ name: String, among entries: [String: Value]) throws(Problem) {
+    init(_ name: String, among entries: [String: Value]) throws {
         self.name = name
         self.entries = entries
         spec = try TenantSpec(
@@ -38,7 +38,7 @@ struct StoredTenant {
 
 extension Ledger {
     /// Reads a tenant's stored settings, with one read of the store.
-    func tenant(_ name: String) async throws(Problem) -> StoredTenant {
+    func tenant(_ name: String) async throws -> StoredTenant {
         try StoredTenant(name, among: try await values(StoredTenant.keys(of: name)))
     }
 }

@@ -58,7 +58,7 @@ struct ManifestReader {
     /// The planned change (step) for each manifest, in order; dependencies are read first.
     ///
     /// - Throws: All errors at once, each with its location in `#/items`, or a size limit error.
-    mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
+    mutating func steps(of items: [Value]) async throws -> [ManifestStep] {
         let indices = Dictionary(grouping: items.indices) {
             Manifest.Subject(of: items[$0]) ?? .standard
         }
@@ -67,7 +67,7 @@ struct ManifestReader {
         var refusals: [Int: Problem] = [:]
         var errorCount = 0
         for index in Manifest.Subject.allCases.flatMap({ indices[$0] ?? [] }) {
-            do throws(Problem) {
+            do {
                 steps[index] = try await step(items[index], at: "#/items/\(index)")
             } catch {
                 guard error.kind != .tooLarge else { throw error }
@@ -97,7 +97,7 @@ struct ManifestReader {
     private mutating func step(
         _ item: Value,
         at pointer: String
-    ) async throws(Problem) -> ManifestStep {
+    ) async throws -> ManifestStep {
         let manifest = try Manifest(item, for: caller.tenant, from: moment, at: pointer)
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             let zones = editor.zones
@@ -116,7 +116,7 @@ struct ManifestReader {
         let location = "\(pointer)/spec"
         let target = ManifestTarget(key: key, spec: value, present: present, pointer: location)
         var found: ManifestStep
-        do throws(Problem) {
+        do {
             if present == nil || ![.job, .calendar].contains(kind) {
                 try ObjectName.check(name, at: "\(pointer)/name")
             }
@@ -149,7 +149,7 @@ struct ManifestReader {
     private mutating func jobStep(
         _ target: ManifestTarget,
         pausing pause: Pause?
-    ) async throws(Problem) -> ManifestStep {
+    ) async throws -> ManifestStep {
         let (key, present) = (target.key, target.present)
         let spec = try await specs.read(target.spec, replacing: present, at: target.pointer)
         let old = present?.validJob
@@ -180,7 +180,7 @@ struct ManifestReader {
     }
 
     /// The preview of the job's schedule, if any; after 20 jobs, only of schedules with warnings.
-    private mutating func preview(of job: Job, uid: UID) async throws(Problem) -> ScheduleView? {
+    private mutating func preview(of job: Job, uid: UID) async throws -> ScheduleView? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
             let found = try await specs.calendars(use)
@@ -198,7 +198,7 @@ struct ManifestReader {
 
     private mutating func calendarStep(
         _ target: ManifestTarget
-    ) async throws(Problem) -> ManifestStep {
+    ) async throws -> ManifestStep {
         let (key, present, pointer) = (target.key, target.present, target.pointer)
         let spec = try Editor.calendarSpec(target.spec, at: pointer)
         specs.givenCalendars[key.name] = spec
@@ -218,7 +218,7 @@ struct ManifestReader {
     private func plainStep(
         _ kind: ManifestKind,
         _ target: ManifestTarget
-    ) throws(Problem) -> ManifestStep {
+    ) throws -> ManifestStep {
         let (key, present) = (target.key, target.present)
         let checked = try kind.checked(target.spec, zones: editor.zones, at: target.pointer)
         let vault = editor.fleet.vault

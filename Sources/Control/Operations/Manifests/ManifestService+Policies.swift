@@ -13,7 +13,7 @@ extension ManifestService {
     /// Adds the selected jobs and the warnings to each of `steps` that saves a policy.
     ///
     /// - Complexity: O(jobs of the tenant) for each such policy that is not for all jobs.
-    func describePolicies(in steps: inout [ManifestStep], tenant: String) async throws(Problem) {
+    func describePolicies(in steps: inout [ManifestStep], tenant: String) async throws {
         let saved = steps.indices.compactMap { index in
             steps[index].edit.flatMap(PolicySpec.init).map { (index: index, spec: $0) }
         }.filter(\.spec.selectsJobs)
@@ -49,7 +49,7 @@ extension ManifestService {
     private func policies(
         in tenant: String,
         after edits: [ObjectEdit]
-    ) async throws(Problem) -> [(name: String, spec: PolicySpec)] {
+    ) async throws -> [(name: String, spec: PolicySpec)] {
         var found: [String: PolicySpec] = [:]
         try await editor.replica.forEach(.policy, in: tenant) { record in
             found[record.key.name] = PolicySpec(lenient: ObjectDocument.spec(of: record) ?? .null)

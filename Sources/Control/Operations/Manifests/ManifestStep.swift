@@ -55,7 +55,7 @@ package struct ManifestStep: Equatable, Sendable {
         by marking: SetAssignment,
         replacing present: ObjectRecord?,
         at pointer: String
-    ) throws(Problem) {
+    ) throws {
         let old = (present?.body).flatMap(ObjectDocument.applySet)
         let new = try marking.set(of: manifest, in: old, at: pointer)
         guard old != nil || new != nil else { return }
@@ -74,7 +74,7 @@ package struct ManifestStep: Equatable, Sendable {
     }
 
     /// Makes the step also rename `job` to `key`, which may be the only change.
-    mutating func rename(_ job: ObjectRecord, to key: ObjectKey) throws(Problem) {
+    mutating func rename(_ job: ObjectRecord, to key: ObjectKey) throws {
         // The jobs that run after this one need the new name, and only decoding it finds them.
         _ = try Editor.decode(job)
         action = .update

@@ -14,7 +14,7 @@ extension SpecWithEncryptedValues {
     /// unchanged. A placeholder that cannot be resolved is an error. It is only a warning if
     /// `written` supplies no other secret and nothing is lost: the channel is new, already lacks
     /// its secrets, or keeps its destination and a ciphertext that this node cannot decrypt.
-    init(channel written: Value, of target: ManifestTarget, _ vault: Vault) throws(Problem) {
+    init(channel written: Value, of target: ManifestTarget, _ vault: Vault) throws {
         let (key, present, pointer) = (target.key, target.present, target.pointer)
         self.init(spec: written)
         var missing: [String] = []

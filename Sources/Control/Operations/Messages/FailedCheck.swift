@@ -74,7 +74,7 @@ extension LeaseStore {
     package func healthReports(
         present: Set<NodeName>,
         at now: Instant
-    ) async throws(Problem) -> (checks: [FailedCheck], problems: [ListedProblem]) {
+    ) async throws -> (checks: [FailedCheck], problems: [ListedProblem]) {
         let reports = try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
         let problems = reports.flatMap { $0.value.items("problems") }.compactMap(ListedProblem.init)
         let checks = reports.filter {

@@ -44,7 +44,7 @@ package struct ListedProblem: Equatable, Sendable {
 
 extension LeaseStore {
     /// Replaces the stored problems of the masters, unless they are the same.
-    package func report(listed problems: [ListedProblem]) async throws(Problem) {
+    package func report(listed problems: [ListedProblem]) async throws {
         let ledger = Ledger(self)
         let new: Value? = problems.isEmpty ? nil : ["problems": .array(problems.map(\.value))]
         guard try await ledger.value(ListedProblem.key) != new else { return }

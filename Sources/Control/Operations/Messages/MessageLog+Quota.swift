@@ -16,7 +16,7 @@ extension MessageLog {
     /// - Returns: The key of the receipt, which is needed until all messages are stored.
     /// - Throws: If they exceed the quota, in which case none is counted.
     @discardableResult
-    package func admit(_ messages: [Message]) async throws(Problem) -> String? {
+    package func admit(_ messages: [Message]) async throws -> String? {
         guard let first = messages.first,
             let limit = try await ledger.tenant(first.tenant).spec.quotas[.messages]
         else { return nil }
@@ -44,7 +44,7 @@ extension MessageLog {
     }
 
     /// The number of messages counted for `tenant` in the hour before `now`.
-    func posted(by tenant: String, at now: Instant) async throws(Problem) -> Int {
+    func posted(by tenant: String, at now: Instant) async throws -> Int {
         let stored = try await ledger.value(MessageKeys.posted + tenant)
         return Self.counts(stored, at: now).values.reduce(0, +)
     }

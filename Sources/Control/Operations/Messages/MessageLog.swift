@@ -27,7 +27,7 @@ package struct MessageLog: Sendable {
         _ messages: [Message],
         keep: Duration,
         auditing audit: [LedgerWrite] = []
-    ) async throws(Problem) {
+    ) async throws {
         let receipt = try await admit(messages)
         // A commit has at most ten conditions, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
@@ -52,7 +52,7 @@ package struct MessageLog: Sendable {
     }
 
     /// Asks the notifier to drop those of `ids` that it has not begun to send.
-    package func withdraw(_ ids: [String], of tenant: String) async throws(Problem) {
+    package func withdraw(_ ids: [String], of tenant: String) async throws {
         for part in ids.slices(ofAtMost: 250) {
             try await ledger.post(part.map { MessageKeys.write(withdrawing: $0, of: tenant) })
         }
@@ -62,7 +62,7 @@ package struct MessageLog: Sendable {
     package func messages(
         _ ids: [String],
         withDocuments: Bool = false
-    ) async throws(Problem) -> [Message] {
+    ) async throws -> [Message] {
         var found: [Message] = []
         for part in ids.slices(ofAtMost: withDocuments ? 10 : 100) {
             let values = try await ledger.values(
@@ -81,7 +81,7 @@ package struct MessageLog: Sendable {
     package func wait(
         for ids: [String],
         limit: Duration = .seconds(Int32.max)
-    ) async throws(Problem) {
+    ) async throws {
         var (rest, waited) = (ids[...], Duration.zero)
         while !rest.isEmpty, waited < limit, !Task.isCancelled {
             if try await messages(Array(rest.prefix(50))).allSatisfy(\.state.isFinal) {
@@ -97,7 +97,7 @@ package struct MessageLog: Sendable {
     /// A message with its text, delivery attempts and the provider's delivery status.
     ///
     /// If the message contains a table, the view has only the number of its rows.
-    package func entry(_ id: String, in tenant: String) async throws(Problem) -> MessageView? {
+    package func entry(_ id: String, in tenant: String) async throws -> MessageView? {
         guard id.allSatisfy(\.isHexDigit) else { return nil }
         let prefix = MessageKeys.prefix(id)
         let parts = try await ledger.values(under: prefix)
@@ -124,7 +124,7 @@ package struct MessageLog: Sendable {
         since start: Instant? = nil,
         among fit: ((Message) -> Bool)? = nil,
         where isWanted: (MessageView) -> Bool
-    ) async throws(Problem) -> ListPage<Encoded<MessageView>> {
+    ) async throws -> ListPage<Encoded<MessageView>> {
         let prefix = MessageKeys.log(of: tenant)
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
@@ -153,7 +153,7 @@ package struct MessageLog: Sendable {
         receipt status: String,
         of id: String,
         at now: Instant
-    ) async throws(Problem) {
+    ) async throws {
         let intermediate = ["queued", "sending", "sent", "initiated", "ringing", "in-progress"]
         guard !intermediate.contains(status), let message = try await messages([id]).first
         else { return }
@@ -168,13 +168,13 @@ package struct MessageLog: Sendable {
     }
 
     /// The stored incidents of `tenant`, or of all tenants if it is `nil`.
-    package func incidents(in tenant: String?) async throws(Problem) -> [Incident] {
+    package func incidents(in tenant: String?) async throws -> [Incident] {
         try await ledger.values(under: MessageKeys.incidents).compactMap { Incident($0.value) }
             .filter { tenant == nil || $0.topic.tenant == tenant }
     }
 
     /// The unexpired silences of all tenants.
-    package func silences(at now: Instant) async throws(Problem) -> [Silence] {
+    package func silences(at now: Instant) async throws -> [Silence] {
         try await ledger.values(under: MessageKeys.silences).map { Silence(lenient: $0.value) }
             .filter {
                 $0.until > now

@@ -17,7 +17,7 @@ package struct MessageService: OperationService {
 
     /// Brings the local replica up to date, and returns the tenant's channels, templates and
     /// policies.
-    package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
+    package func messageRules(_ caller: Caller) async throws -> MessageRules {
         // They have the addresses of everybody in the tenant.
         try caller.requireWholeTenant()
         try await editor.catchUp()
@@ -30,7 +30,7 @@ package struct MessageService: OperationService {
         key: String?,
         isTest: Bool = false,
         as caller: Caller
-    ) async throws(Problem) -> [String] {
+    ) async throws -> [String] {
         try caller.require(.sendMessage)
         let rules = try await messageRules(caller)
         let mailing: Mailing
@@ -65,7 +65,7 @@ package struct MessageService: OperationService {
         _ id: String,
         key: String?,
         as caller: Caller
-    ) async throws(Problem) -> String {
+    ) async throws -> String {
         try caller.require(.sendMessage)
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messageLog.messages([id], withDocuments: true).first,
@@ -95,7 +95,7 @@ package struct MessageService: OperationService {
     }
 
     /// The incident that the run `id` would open if it were a failure.
-    package func incident(about id: RunID, _ caller: Caller) async throws(Problem) -> Incident {
+    package func incident(about id: RunID, _ caller: Caller) async throws -> Incident {
         let run = try await runs.run(id, of: caller)
         return Incident(
             run.topic(run.state == .lost ? .lost : .failed),
@@ -112,7 +112,7 @@ package struct MessageService: OperationService {
         of id: RunID,
         language: MessageLanguage?,
         as caller: Caller
-    ) async throws(Problem) -> MessageDocument {
+    ) async throws -> MessageDocument {
         _ = try await editor.record(caller.key(.template, name))
         let incident = try await incident(about: id, caller)
         let rules = try await messageRules(caller)
@@ -131,7 +131,7 @@ package struct MessageService: OperationService {
         for time: Duration,
         reason: String,
         as caller: Caller
-    ) async throws(Problem) -> Silence {
+    ) async throws -> Silence {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
         let open = try await seen + messageLog.incidents(in: caller.tenant)
@@ -152,7 +152,7 @@ package struct MessageService: OperationService {
         for time: Duration,
         reason: String,
         as caller: Caller
-    ) async throws(Problem) -> Silence {
+    ) async throws -> Silence {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
         var silence = Silence(subject: subject)
@@ -177,7 +177,7 @@ package struct MessageService: OperationService {
         _ reason: String,
         _ entry: [LedgerWrite],
         _ caller: Caller
-    ) async throws(Problem) -> Silence {
+    ) async throws -> Silence {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", Problems.messages.silenceDurationInvalid())
         }
@@ -194,7 +194,7 @@ package struct MessageService: OperationService {
         return silence
     }
 
-    package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
+    package func endSilence(_ id: String, as caller: Caller) async throws -> Silence {
         try caller.require(.silenceIncidents)
         let all = try await messageLog.silences(at: clock.now)
         guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
@@ -209,7 +209,7 @@ package struct MessageService: OperationService {
         of rules: MessageRules,
         since start: Instant,
         as caller: Caller
-    ) async throws(Problem) -> PolicySimulation {
+    ) async throws -> PolicySimulation {
         var filter = RunFilter.matching(tenant: caller.tenant, from: start, limit: 1_000)
         var (runs, jobs): ([RunRecord], [UID: JobSpec]) = ([], [:])
         repeat {

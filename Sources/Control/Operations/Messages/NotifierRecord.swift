@@ -235,7 +235,7 @@ extension MessageService {
     package func notifierIncidents(
         of tenant: String?,
         nodesSince: Instant? = nil
-    ) async throws(Problem) -> [NotifierIncident] {
+    ) async throws -> [NotifierIncident] {
         let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
         let record = NotifierRecord(try await ledger.bytes(MessageKeys.notifier))
         // Nodes of 0.2.0 have a notifier only where there is a channel.

@@ -59,20 +59,20 @@ package struct RejectionService: OperationService {
         return nil
     }
 
-    func saveRefusals() async throws(Problem) {
+    func saveRefusals() async throws {
         let due = rejectionTally.pendingBatches()
         // Use batches small enough that every store accepts their conditions in one commit.
-        try await due.slices(ofAtMost: 12).map(Array.init).attemptEach { portion throws(Problem) in
+        try await due.slices(ofAtMost: 12).map(Array.init).attemptEach { portion in
             try await Ledger.retrying { try await save(portion) }
             rejectionTally.markSaved(portion)
         }
     }
 
     /// Adds each of `portion` to the store's count, unless an earlier call has done so.
-    func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
+    func save(_ portion: [RejectionTally.Batch]) async throws {
         let keys = portion.map(\.counts.key) + portion.compactMap(\.counts.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
-        let bytes = try await withStore { try await $0.ledger(keys: keys) }
+        let bytes = try await store.ledger(keys: keys)
         let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
         var writes: [LedgerWrite] = []
         var counts: [String: Int] = [:]
@@ -100,7 +100,7 @@ package struct RejectionService: OperationService {
     }
 
     /// The refusal counts of all tenants.
-    package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
+    package func listedRefusals() async throws -> [RefusedRequests] {
         try await ledger.values(under: LedgerKind.refusedRequests.prefix).compactMap {
             RefusedRequests($0.value)
         }
@@ -112,7 +112,7 @@ package struct RejectionService: OperationService {
     package func refusals(
         of job: ObjectRecord,
         app: String?
-    ) async throws(Problem) -> [RefusedRequests] {
+    ) async throws -> [RefusedRequests] {
         let keys = RefusedRequests.Source.allCases.compactMap { source in
             let subject = source == .declaration ? app : job.key.name
             return subject.map { source.key(of: $0, in: job.key.tenant) }

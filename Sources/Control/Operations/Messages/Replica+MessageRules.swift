@@ -9,8 +9,7 @@ package import Vocabulary
 
 extension Replica {
     /// The channels, templates and alert policies of `tenant`, or of all tenants if it is `nil`.
-    package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
-    {
+    package nonisolated func messageRules(of tenant: String?) async throws -> MessageRules {
         var rules = MessageRules()
         for kind in ManifestKind.allCases.filter(\.isMessageRule).map(\.objectKind) {
             var last: ObjectKey?
@@ -30,12 +29,12 @@ extension Replica {
     }
 
     /// The object `uid` in this member's replica, with errors converted to `Problem`.
-    package nonisolated func object(uid: UID) async throws(Problem) -> ObjectRecord? {
-        try await convertingErrors { try await record(uid: uid) }
+    package nonisolated func object(uid: UID) async throws -> ObjectRecord? {
+        try await record(uid: uid)
     }
 
     /// The spec of the job `uid`; `nil` if it is gone.
-    package nonisolated func jobSpec(of uid: UID) async throws(Problem) -> JobSpec? {
+    package nonisolated func jobSpec(of uid: UID) async throws -> JobSpec? {
         try await object(uid: uid).flatMap { JobDocument.salvage($0.body)?.job.spec }
     }
 }

@@ -22,7 +22,7 @@ package struct CalendarService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try caller.require(.editCalendar)
         let key = caller.key(.calendar, name)
         let update = ObjectUpdate(key: key, expectation: expectation) { present, moment in
@@ -44,7 +44,7 @@ package struct CalendarService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try caller.require(.editCalendar)
         let update = editor.updating(caller.key(.calendar, name), expectation) { record, moment in
             let merged = MergePatch.apply(patch, to: try Editor.decodeCalendar(record).spec)
@@ -64,7 +64,7 @@ package struct CalendarService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try await editor.update(deleting(name, expectation, as: caller), as: caller, intent).record
     }
 
@@ -72,7 +72,7 @@ package struct CalendarService: OperationService {
         _ name: String,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) throws(Problem) -> ObjectUpdate {
+    ) throws -> ObjectUpdate {
         try caller.require(.editCalendar)
         return editor.updating(caller.key(.calendar, name), expectation) { record, _ in
             // The check must see every edit that has been committed so far.
@@ -93,7 +93,7 @@ package struct CalendarService: OperationService {
         _ key: ObjectKey,
         _ expecting: EditExpectation?,
         at moment: Instant
-    ) async throws(Problem) -> ObjectUpdate.Plan {
+    ) async throws -> ObjectUpdate.Plan {
         let spec = try Editor.calendarSpec(value, at: "#/spec")
         try await editor.calendarCache.checkPeriods(of: spec, key, at: "#/spec")
         let body =

@@ -16,14 +16,14 @@ package struct EditService: OperationService {
         _ items: [EditsRequest.Item],
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> [WrittenObject] {
+    ) async throws -> [WrittenObject] {
         let repeated = Dictionary(grouping: items, by: \.title).filter { $1.count > 1 }.keys
         guard repeated.isEmpty else {
             throw .field("items", Problems.manifests.namedTwice(repeated.sorted()))
         }
         var updates: [ObjectUpdate] = []
         for (index, item) in items.enumerated() {
-            do throws(Problem) { updates.append(try await update(item, as: caller)) } catch {
+            do { updates.append(try await update(item, as: caller)) } catch {
                 throw error.rebased(from: "#", to: "#/items/\(index)")
             }
         }
@@ -33,7 +33,7 @@ package struct EditService: OperationService {
     private func update(
         _ item: EditsRequest.Item,
         as caller: Caller
-    ) async throws(Problem) -> ObjectUpdate {
+    ) async throws -> ObjectUpdate {
         let (name, pauses) = (item.name, PauseService(editor: editor))
         if item.kind.known != .job { try caller.requireWholeTenant() }
         try caller.requireOwn(job: name)

@@ -16,7 +16,7 @@ extension JobService {
         from old: RunRecord,
         to new: RunRecord,
         as caller: Caller
-    ) async throws(Problem) -> RunDiffView {
+    ) async throws -> RunDiffView {
         var history = VersionsBetween(old: old.revision, new: new.revision)
         let current = try await editor.current(new.name)
         if old.revision != new.revision || current?.revision != new.revision {

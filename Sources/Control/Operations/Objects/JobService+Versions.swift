@@ -12,7 +12,7 @@ extension JobService {
         before cursor: Int64 = .max,
         limit: Int = PageLimits.items,
         as caller: Caller
-    ) async throws(Problem) -> ListPage<Encoded<JobVersionView>> {
+    ) async throws -> ListPage<Encoded<JobVersionView>> {
         let found = try await editor.tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
@@ -41,7 +41,7 @@ extension JobService {
     ///
     /// The job may have been edited or deleted since, and its name reused. So this checks the
     /// version that the run was claimed under, or the newest if that one is no longer retained.
-    package func requireExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
+    package func requireExecutor(of run: RunRecord, _ caller: Caller) async throws {
         var known: [Value] = []
         if let record = try await editor.current(run.name), record.uid == run.key.job {
             known = [ObjectDocument.value(of: record)]
@@ -59,7 +59,7 @@ extension JobService {
     }
 
     /// The retained versions of a job that changed its spec, oldest first.
-    package func specEdits(of record: ObjectRecord) async throws(Problem) -> [ObjectHead] {
+    package func specEdits(of record: ObjectRecord) async throws -> [ObjectHead] {
         var edits: [ObjectHead] = []
         var last: Value?
         func visit(_ version: Value) {
@@ -77,7 +77,7 @@ extension JobService {
         _ number: String,
         of name: String,
         as caller: Caller
-    ) async throws(Problem) -> JobVersionView {
+    ) async throws -> JobVersionView {
         let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0
         let found = try await versions(of: name, before: end, limit: 1, as: caller).items.first {
             $0.head.version == Int64(number) && $0.spec != nil
@@ -97,7 +97,7 @@ extension JobService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try caller.require(.editJob)
         let former = try await version(number, of: name, as: caller)
         let spec = former.spec?.value ?? [:]

@@ -23,7 +23,7 @@ package struct JobService: OperationService {
         _ spec: Value,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try caller.require(.editJob)
         return try await editor.update(putting(name, spec, .absent, as: caller), as: caller, intent)
     }
@@ -42,7 +42,7 @@ package struct JobService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try caller.require(.editJob)
         return try await editor.update(
             putting(name, spec, expectation, as: caller),
@@ -62,7 +62,7 @@ package struct JobService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WrittenObject {
+    ) async throws -> WrittenObject {
         try await editor.update(
             patching(name, with: patch, expectation, as: caller),
             as: caller,
@@ -75,7 +75,7 @@ package struct JobService: OperationService {
         with patch: Value,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) throws(Problem) -> ObjectUpdate {
+    ) throws -> ObjectUpdate {
         try caller.require(.editJob)
         return editor.updating(caller.job(name), expectation) { record, moment in
             let job = try Editor.decode(record)
@@ -104,7 +104,7 @@ package struct JobService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try caller.require(.editJob)
         return try await editor.update(
             editor.deleting(caller.job(name), expectation),

@@ -42,7 +42,7 @@ package struct ManifestService: OperationService {
         marking: SetAssignment = SetAssignment(),
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> AppliedManifests {
+    ) async throws -> AppliedManifests {
         try caller.require(.applyManifests)
         guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
         for manifest in manifests where caller.app != nil {
@@ -58,7 +58,7 @@ package struct ManifestService: OperationService {
         if marking.takesOver || !sets.allSatisfy(caller.filter.admits) {
             try caller.requireWholeTenant()
         }
-        func attempt() async throws(Problem) -> AppliedManifests {
+        func attempt() async throws -> AppliedManifests {
             let moment = await clock.timestamp()
             let stored = try await ledger.tenant(caller.tenant)
             var reader = ManifestReader(editor, for: caller, in: stored, marking, moment: moment)
@@ -86,7 +86,7 @@ package struct ManifestService: OperationService {
         _ settings: SettingsChange,
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> Revision {
+    ) async throws -> Revision {
         var writes: [LedgerWrite] = []
         if !settings.isEmpty {
             try caller.require(.editTenant)
@@ -111,7 +111,7 @@ package struct ManifestService: OperationService {
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try caller.require(.applyManifests)
         let update = editor.deleting(caller.key(kind, name), expectation)
         return try await editor.update(update, as: caller, intent).record
@@ -124,7 +124,7 @@ package struct ManifestService: OperationService {
         with patch: Value,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) throws(Problem) -> ObjectUpdate {
+    ) throws -> ObjectUpdate {
         try caller.require(.applyManifests)
         return editor.updating(caller.key(kind.objectKind, name), expectation) { record, moment in
             try expectation.check(record)
@@ -140,7 +140,7 @@ package struct ManifestService: OperationService {
                 SetAssignment(),
                 moment: moment
             )
-            do throws(Problem) {
+            do {
                 var steps = try await reader.steps(of: [manifest.encoded])
                 try await describePolicies(in: &steps, tenant: caller.tenant)
                 return ObjectUpdate.Plan(
@@ -158,7 +158,7 @@ package struct ManifestService: OperationService {
         as caller: Caller,
         _ marking: SetAssignment,
         keeping kept: [ManifestStep]
-    ) async throws(Problem) -> [ManifestStep] {
+    ) async throws -> [ManifestStep] {
         guard !kinds.isEmpty else { return [] }
         let names = Dictionary(grouping: kept, by: \.subject).mapValues {
             Set($0.map { $0.edit?.formerKey?.name ?? $0.name })

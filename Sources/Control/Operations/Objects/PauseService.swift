@@ -35,8 +35,8 @@ package struct PauseService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
-        do throws(Problem) {
+    ) async throws -> ObjectRecord {
+        do {
             let update = try await pausing(
                 name,
                 reason: reason,
@@ -58,7 +58,7 @@ package struct PauseService: OperationService {
         until end: Instant?,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) async throws(Problem) -> ObjectUpdate {
+    ) async throws -> ObjectUpdate {
         try caller.require(.pauseJob)
         if let end, end <= clock.now {
             throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
@@ -96,7 +96,7 @@ package struct PauseService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try await editor.update(
             resuming(name, from: reason, expectation, as: caller),
             as: caller,
@@ -109,7 +109,7 @@ package struct PauseService: OperationService {
         from reason: String?,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) throws(Problem) -> ObjectUpdate {
+    ) throws -> ObjectUpdate {
         try caller.require(.resumeJob)
         return editingPause(of: caller.job(name), expectation) { job, moment in
             job.pause == nil && !job.isPaused(at: moment)
@@ -128,7 +128,7 @@ package struct PauseService: OperationService {
         _ isDisabled: Bool,
         job name: String,
         as caller: Caller
-    ) async throws(Problem) -> Pause? {
+    ) async throws -> Pause? {
         try caller.require(isDisabled ? .pauseJob : .resumeJob)
         let update = editingPause(of: caller.job(name), .anything) { job, moment in
             let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
@@ -148,7 +148,7 @@ package struct PauseService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         let update = try cancellingPlannedPauses(
             of: name,
             for: reason,
@@ -165,7 +165,7 @@ package struct PauseService: OperationService {
         from start: Instant?,
         _ expectation: ObjectExpectation,
         as caller: Caller
-    ) throws(Problem) -> ObjectUpdate {
+    ) throws -> ObjectUpdate {
         try caller.require(.resumeJob)
         return editingPause(of: caller.job(name), expectation) { job, moment in
             let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
@@ -180,7 +180,7 @@ package struct PauseService: OperationService {
     /// job that is not started by other jobs.
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
-    package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
+    package func interruptedTimes(of record: ObjectRecord) async throws -> [Instant] {
         guard let job = record.validJob, job.spec.isFollower else { return [] }
         let now = clock.now
         let periods = job.periods
@@ -199,19 +199,17 @@ package struct PauseService: OperationService {
         of job: ObjectRecord,
         in span: Range<Instant>,
         notIn others: [Range<Instant>] = []
-    ) async throws(Problem) -> [Instant] {
-        try await convertingErrors {
-            let scheduledTimes = try await store.stepInstants(of: job.uid)
-            let keys = scheduledTimes.map { RunKey(job: job.uid, scheduledTime: $0) }
-            let steps = try await store.steps(of: keys)
-            return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
-                guard let step, step.isSkippedByPause else { return nil }
-                // The store's clock may differ slightly from the clock that stamped the edit.
-                let time = step.pausedAt ?? clock.now
-                let near = (time - .seconds(1))...(time + .seconds(1))
-                return span.overlaps(near) && !others.contains { $0.contains(time) }
-                    ? scheduledTime : nil
-            }
+    ) async throws -> [Instant] {
+        let scheduledTimes = try await store.stepInstants(of: job.uid)
+        let keys = scheduledTimes.map { RunKey(job: job.uid, scheduledTime: $0) }
+        let steps = try await store.steps(of: keys)
+        return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
+            guard let step, step.isSkippedByPause else { return nil }
+            // The store's clock may differ slightly from the clock that stamped the edit.
+            let time = step.pausedAt ?? clock.now
+            let near = (time - .seconds(1))...(time + .seconds(1))
+            return span.overlaps(near) && !others.contains { $0.contains(time) }
+                ? scheduledTime : nil
         }
     }
 
@@ -240,7 +238,7 @@ package struct PauseService: OperationService {
 
 extension Job {
     /// Returns this job with the future `pause` added; throws, citing `name`, if it has too many.
-    func admitting(_ pause: Pause, as name: String, at moment: Instant) throws(Problem) -> Job {
+    func admitting(_ pause: Pause, as name: String, at moment: Instant) throws -> Job {
         let planned = planning(pause, at: moment)
         guard planned.plannedPauses.count <= Self.plannedPauseLimit else {
             throw Problems.starts.tooManyPlannedPauses(name, Self.plannedPauseLimit)

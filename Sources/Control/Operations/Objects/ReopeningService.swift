@@ -27,7 +27,7 @@ package struct ReopeningService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try caller.require(.editJob)
         return try await editor.retryingConflicts(expectation) {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)

@@ -64,7 +64,7 @@ package struct SecretService: OperationService {
 
 extension Editor {
     /// The value of one secret in this member's replica, if it can be decrypted.
-    func secret(_ name: String, of tenant: String) async throws(Problem) -> String? {
+    func secret(_ name: String, of tenant: String) async throws -> String? {
         var decryptor = SecretDecryptor(replica, vault: fleet.vault)
         return try await decryptor.decrypt([name], of: tenant).values[name]
     }
@@ -91,7 +91,7 @@ package struct SecretDecryptor {
     package mutating func decrypt(
         _ names: [String],
         of tenant: String
-    ) async throws(Problem) -> DecryptedSecrets {
+    ) async throws -> DecryptedSecrets {
         var decrypted = DecryptedSecrets()
         for name in names {
             let key = Reference(.secret, name).key(in: tenant)
@@ -101,7 +101,7 @@ package struct SecretDecryptor {
         return decrypted
     }
 
-    private func value(of key: ObjectKey) async throws(Problem) -> String? {
+    private func value(of key: ObjectKey) async throws -> String? {
         guard let record = try await replica.object(key) else { return nil }
         let values = EncryptedValues(of: record).decrypted(by: vault)
         return values?[SecretSpec.name(of: \.value)]?.string

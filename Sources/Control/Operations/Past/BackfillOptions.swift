@@ -33,7 +33,7 @@ package struct BackfillOptions: Equatable, Sendable {
     /// Reads the options from `request`.
     ///
     /// - Throws: If either end of the range is missing.
-    package init(_ request: BackfillRequest) throws(Problem) {
+    package init(_ request: BackfillRequest) throws {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
             throw .invalid(Problems.starts.backfillTimeInvalid(name), at: "#/\(name)")
@@ -47,7 +47,7 @@ package struct BackfillOptions: Equatable, Sendable {
     func scheduledTimes(
         of job: String,
         along timeline: JobTimeline
-    ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
+    ) throws -> (wanted: [Instant], next: Instant?) {
         guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
             throw Problems.starts.noScheduleToBackfill(job)
         }
@@ -59,7 +59,7 @@ package struct BackfillOptions: Equatable, Sendable {
     }
 
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
-    package func check(at now: Instant) throws(Problem) {
+    package func check(at now: Instant) throws {
         guard from <= to else {
             throw .invalid(Problems.starts.toBeforeFrom(to, from), at: "#/to")
         }

@@ -20,7 +20,7 @@ package struct MarkOptions: Equatable, Sendable {
     package init(_ state: RunState) { self.state = state }
 
     /// Throws if the state is not a successful one, the reason is too long, or a result is invalid.
-    func check() throws(Problem) {
+    func check() throws {
         guard state.isSuccessful else { throw .field("state", Problems.starts.markStateWrong()) }
         guard why.utf8.count <= Self.reasonBytes else {
             throw .field("reason", Problems.starts.reasonTooLong())

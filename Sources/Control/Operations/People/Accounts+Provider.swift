@@ -55,12 +55,12 @@ extension Accounts {
         _ source: AuditSource,
         provided: ProviderUser,
         browser: String
-    ) async throws(Problem) -> LoginSecret? {
+    ) async throws -> LoginSecret? {
         var provided = provided
         var refusals: [(tenant: String, problem: Problem)] = []
         var secret: LoginSecret?
         while true {
-            do throws(Problem) {
+            do {
                 secret = try await signIn(source, withAllRolesOf: provided, browser: browser)
                 break
             } catch {
@@ -84,7 +84,7 @@ extension Accounts {
         _ source: AuditSource,
         withAllRolesOf provided: ProviderUser,
         browser: String
-    ) async throws(Problem) -> LoginSecret? {
+    ) async throws -> LoginSecret? {
         // Release 0.2.0 created an account for each name that a subject signed in with.
         let accounts = try await users().filter { $0.subject == provided.subject }
         let names = accounts.map(\.name).filter { $0 != provided.unverifiedAddress }
@@ -93,7 +93,7 @@ extension Accounts {
             try await update(account, to: provided, by: source)
         }
         guard provided.hasRole else { return nil }
-        func open(as name: String) async throws(Problem) -> LoginSecret {
+        func open(as name: String) async throws -> LoginSecret {
             let source = modified(source) { $0.name = name }
             let blank = try User(name: name)
             return try await openSession(.user(name), source, browser) { state in
@@ -104,7 +104,7 @@ extension Accounts {
                 return .cluster
             }
         }
-        do throws(Problem) {
+        do {
             return try await open(as: name)
         } catch  where error.kind == .nameTaken {
             // The suffix is random, so that this name cannot be squatted as well.
@@ -113,7 +113,7 @@ extension Accounts {
     }
 
     /// Records a refused sign-in in the cluster's audit log, with `details` as its lines.
-    package func recordRefusal(of source: AuditSource, details: [String]) async throws(Problem) {
+    package func recordRefusal(of source: AuditSource, details: [String]) async throws {
         try await ledger.post([audit("session.refuse", of: source, in: nil, details)])
     }
 
@@ -126,7 +126,7 @@ extension Accounts {
         _ account: User,
         to provided: ProviderUser,
         by source: AuditSource
-    ) async throws(Problem) {
+    ) async throws {
         var provided = provided
         provided.roles = provided.roles.filter { account.roles[$0.key] != nil }
         let updated =

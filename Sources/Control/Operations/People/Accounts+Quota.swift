@@ -10,7 +10,7 @@ extension Accounts {
     /// - Returns: Writes that fail the commit if a tenant with this quota gained a user
     ///   concurrently. All tenants share one key, because a commit has at most ten conditions.
     /// - Complexity: O(users) if one of the tenants has the quota, else one read of the store.
-    func admitUser(to tenants: Set<String>) async throws(Problem) -> [LedgerWrite] {
+    func admitUser(to tenants: Set<String>) async throws -> [LedgerWrite] {
         guard !tenants.isEmpty else { return [] }
         let guardKey = LedgerKind.userTurn.prefix
         let found = try await ledger.values([guardKey] + tenants.flatMap(StoredTenant.keys))

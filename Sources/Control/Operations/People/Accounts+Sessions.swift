@@ -18,7 +18,7 @@ extension Accounts {
         _ source: AuditSource,
         password: String,
         browser: String
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         let hash = try await check(password, of: source)
         return try await openSession(.user(source.name), source, browser) { state in
             guard state.login.password == hash else { throw Self.wrongPassword }
@@ -29,7 +29,7 @@ extension Accounts {
     /// Verifies the password of the user in `source`, and returns its stored hash.
     ///
     /// A mismatch is written to the audit log and thrown.
-    private func check(_ password: String, of source: AuditSource) async throws(Problem) -> String {
+    private func check(_ password: String, of source: AuditSource) async throws -> String {
         let state = User.isValid(name: source.name) ? try await state(of: .user(source.name)) : nil
         if await PasswordHasher.shared.matches(password, state?.login.password),
             let hash = state?.login.password
@@ -44,7 +44,7 @@ extension Accounts {
     }
 
     /// Parses a link's code and checks that it is still valid, without consuming it.
-    package func code(_ text: String) async throws(Problem) -> LoginSecret {
+    package func code(_ text: String) async throws -> LoginSecret {
         guard let code = LoginSecret(text),
             try await state(of: code.account).login.link?.id == code.id
         else { throw Self.spentLink }
@@ -57,7 +57,7 @@ extension Accounts {
         code: LoginSecret,
         password: String?,
         browser: String
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         var hash: String?
         if let password { hash = try await PasswordHasher.shared.hash(password) }
         return try await openSession(code.account, source, browser) { state in
@@ -76,7 +76,7 @@ extension Accounts {
         _ source: AuditSource,
         token digest: String,
         browser: String
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         try await openSession(.token(digest), source, browser) { _ in .cluster }
     }
 
@@ -88,7 +88,7 @@ extension Accounts {
         _ source: AuditSource,
         _ browser: String,
         _ admit: (inout State) throws -> Issuer
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         try await change(account, "session.create", by: source) { state in
             let issuer = try admit(&state)
             let secret = LoginSecret(for: account)
@@ -107,7 +107,7 @@ extension Accounts {
         _ account: Account,
         session id: String?,
         by source: AuditSource
-    ) async throws(Problem) {
+    ) async throws {
         try await change(account, "session.delete", by: source) { state in
             if let id, state.login.credential(id) == nil {
                 throw Problems.people.noSuchSession(id.sanitized)
@@ -122,7 +122,7 @@ extension Accounts {
         from old: String,
         to new: String,
         keeping session: String?
-    ) async throws(Problem) {
+    ) async throws {
         let before = try await check(old, of: source)
         let after = try await PasswordHasher.shared.hash(new)
         try await change(.user(source.name), "user.password", by: source) { state in

@@ -60,7 +60,7 @@ extension Accounts {
     package func beginLogin(
         _ name: String,
         from address: String
-    ) async throws(Problem) -> (code: LoginCode, secret: AccessToken, expires: Instant) {
+    ) async throws -> (code: LoginCode, secret: AccessToken, expires: Instant) {
         let secret = AccessToken.generate()
         var login = PendingLogin()
         (login.tokenID, login.address) = (secret.digest.description, address)
@@ -78,8 +78,7 @@ extension Accounts {
     /// The token that `secret` has become, or `nil` while nobody has approved `code`.
     ///
     /// It changes nothing, so a lost response does no harm.
-    package func token(of code: LoginCode?, secret: String) async throws(Problem) -> PersonalToken?
-    {
+    package func token(of code: LoginCode?, secret: String) async throws -> PersonalToken? {
         guard let code, let secret = AccessToken(secret),
             let login = try await unexpired(code)?.login,
             login.tokenID == secret.digest.description
@@ -88,14 +87,14 @@ extension Accounts {
     }
 
     /// The login `code`, if it still waits for an approval.
-    package func pendingLogin(_ code: LoginCode) async throws(Problem) -> PendingLogin {
+    package func pendingLogin(_ code: LoginCode) async throws -> PendingLogin {
         try await waiting(code).login
     }
 
     /// Whether the user has signed in to `session` recently enough to approve a login.
     ///
     /// Otherwise a stolen session could be exchanged for a token that outlasts it.
-    package func mayApproveLogin(_ user: String, session: String?) async throws(Problem) -> Bool {
+    package func mayApproveLogin(_ user: String, session: String?) async throws -> Bool {
         try await state(of: .user(user)).login.sessions.contains {
             $0.id == session && $0.created.duration(to: now()) < Self.loginLifetime
         }
@@ -106,7 +105,7 @@ extension Accounts {
         _ code: LoginCode,
         in session: String?,
         by source: AuditSource
-    ) async throws(Problem) {
+    ) async throws {
         let (login, stored) = try await waiting(code)
         let approved = modified(login) { $0.user = source.name }
         let writes = LedgerWrite.replace(code.key, stored, by: approved.encoded)
@@ -128,7 +127,7 @@ extension Accounts {
         _ request: PersonalTokenRequest,
         from credential: String?,
         by source: AuditSource
-    ) async throws(Problem) -> API.SessionView {
+    ) async throws -> API.SessionView {
         let secret = PersonalToken(.generate(), of: source.name)
         return try await change(.user(source.name), "token.create", by: source) { state in
             guard let parent = state.login.credential(credential) else {
@@ -149,7 +148,7 @@ extension Accounts {
 
     private func waiting(
         _ code: LoginCode
-    ) async throws(Problem) -> (login: PendingLogin, stored: Value) {
+    ) async throws -> (login: PendingLogin, stored: Value) {
         guard let found = try await unexpired(code), found.login.user == nil else {
             throw Problems.people.loginEnded()
         }
@@ -158,7 +157,7 @@ extension Accounts {
 
     private func unexpired(
         _ code: LoginCode
-    ) async throws(Problem) -> (login: PendingLogin, stored: Value)? {
+    ) async throws -> (login: PendingLogin, stored: Value)? {
         guard let stored = try await ledger.value(code.key) else { return nil }
         let login = PendingLogin(lenient: stored)
         return now() < login.expires ? (login, stored) : nil
@@ -166,7 +165,7 @@ extension Accounts {
 }
 
 extension Login {
-    fileprivate mutating func add(token: Credential) throws(Problem) {
+    fileprivate mutating func add(token: Credential) throws {
         guard tokens.count < Self.sessionLimit else {
             throw Problems.people.tooManyPersonalTokens(Self.sessionLimit)
         }
@@ -176,7 +175,7 @@ extension Login {
 
 extension Editor {
     /// Refuses personal tokens while a member would take them for malformed ones.
-    package func requirePersonalTokens() throws(Problem) {
+    package func requirePersonalTokens() throws {
         try requireSupport(for: .personalAccess)
     }
 }

@@ -43,12 +43,12 @@ package struct Accounts: Sendable {
     }
 
     /// All users, by name.
-    func users() async throws(Problem) -> [User] {
+    func users() async throws -> [User] {
         try await ledger.values(under: Account.user("").userKey).map { User($0.value) }
     }
 
     /// Loads an account with one read of the store.
-    package func state(of account: Account) async throws(Problem) -> State {
+    package func state(of account: Account) async throws -> State {
         state(of: account, in: try await ledger.values([account.userKey, account.loginKey]))
     }
 
@@ -70,7 +70,7 @@ package struct Accounts: Sendable {
         in tenant: String? = nil,
         with more: [LedgerWrite] = [],
         _ change: (inout State) throws -> Answer
-    ) async throws(Problem) -> Answer {
+    ) async throws -> Answer {
         try await Ledger.retrying {
             let stored = try await ledger.values([account.userKey, account.loginKey])
             var state = state(of: account, in: stored)
@@ -109,7 +109,7 @@ package struct Accounts: Sendable {
         for account: Account,
         lasting lifetime: Duration = linkLifetime,
         by source: AuditSource
-    ) async throws(Problem) -> LoginSecret {
+    ) async throws -> LoginSecret {
         try await change(account, "user.link", by: source) { state in
             if case .user(let name) = account, state.user == nil { throw Problem.noUser(name) }
             return try addLink(to: &state, of: account, by: .cluster, lasting: lifetime)
@@ -122,7 +122,7 @@ package struct Accounts: Sendable {
         of account: Account,
         by issuer: Issuer,
         lasting lifetime: Duration = linkLifetime
-    ) throws(Problem) -> LoginSecret {
+    ) throws -> LoginSecret {
         if let user = state.user, user.subject != nil {
             throw Problems.people.userOfProvider(user.name)
         }
@@ -148,7 +148,7 @@ package struct Accounts: Sendable {
     }
 
     /// Creates the user `admin` and returns their link, once per store; later calls return `nil`.
-    package func createFirstUser(by source: AuditSource) async throws(Problem) -> LoginSecret? {
+    package func createFirstUser(by source: AuditSource) async throws -> LoginSecret? {
         let markerKey = LedgerKind.welcome.prefix
         guard try await ledger.value(markerKey) == nil else { return nil }
         let marker = LedgerWrite.setting(markerKey, to: .bool(true))

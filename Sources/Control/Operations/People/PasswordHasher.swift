@@ -14,7 +14,7 @@ actor PasswordHasher {
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
 
     /// Validates and hashes a password; length is the only rule (NIST SP 800-63B, 5.1.1.2).
-    func hash(_ password: String) throws(Problem) -> String {
+    func hash(_ password: String) throws -> String {
         guard (10...256).contains(password.unicodeScalars.count) else {
             throw .field("password", Problems.people.passwordLengthWrong())
         }

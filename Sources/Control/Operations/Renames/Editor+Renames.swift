@@ -13,7 +13,7 @@ extension Editor {
         of manifest: Manifest,
         _ key: ObjectKey,
         at pointer: String
-    ) async throws(Problem) -> (record: ObjectRecord?, warning: Reason?) {
+    ) async throws -> (record: ObjectRecord?, warning: Reason?) {
         let stored = try await recordOrTombstone(key)
         let present = stored.flatMap { $0.isDeleted ? nil : $0 }
         guard let name = manifest.formerName else {
@@ -31,16 +31,14 @@ extension Editor {
     /// The writes that rename upstream jobs in the stored progress of the jobs that wait for them.
     ///
     /// `steps` has the edits of one commit, each with the record that it replaces.
-    func stepWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
+    func stepWrites(for steps: [Replacement]) async throws -> [LedgerWrite] {
         let renames = JobRenames(in: steps.map(\.0))
         guard !renames.newNames.isEmpty else { return [] }
         var writes: [LedgerWrite] = []
         for case (let edit, let former?) in steps where edit.body != nil {
             guard former.jobSpec?.flow.after.keys.contains(where: { renames[$0] != $0 }) == true
             else { continue }
-            writes += try await convertingErrors {
-                try await store.stepWrites(of: former.uid, after: renames)
-            }
+            writes += try await store.stepWrites(of: former.uid, after: renames)
         }
         return writes
     }
@@ -49,7 +47,7 @@ extension Editor {
     func step(
         adapting follower: ObjectRecord,
         to renames: JobRenames
-    ) throws(Problem) -> ManifestStep {
+    ) throws -> ManifestStep {
         var job = try Self.decode(follower)
         let old = job.spec
         job.spec.flow.after = renames.rekeyed(old.flow.after)

@@ -13,8 +13,7 @@ struct JobNameReferences {
     /// Warnings about references that the rename does not update.
     ///
     /// - Throws: If a maintenance window covers the job, because windows find jobs by name.
-    func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws(Problem) -> [Reason]
-    {
+    func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws -> [Reason] {
         let reasons = Problems.renames
         if let window = windows.first(where: { $0.covers(old) }) {
             throw reasons.inWindow(old, window.id)

@@ -33,7 +33,7 @@ package struct NameHistory: Sendable {
 
 extension JobService {
     /// Builds the name history of `job` by reading all its retained versions.
-    package func nameHistory(of job: ObjectRecord) async throws(Problem) -> NameHistory {
+    package func nameHistory(of job: ObjectRecord) async throws -> NameHistory {
         var heads: [ObjectHead] = []
         try await editor.formerVersions(of: job.uid).forEach {
             heads.append(ObjectHead(lenient: $0))

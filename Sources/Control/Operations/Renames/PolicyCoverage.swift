@@ -30,7 +30,7 @@ struct PolicyCoverage {
     }
 
     /// Refuses `renames` if the policy, whose manifest cannot be changed here, would lose a job.
-    func requireNoLoss(by renames: JobRenames) throws(Problem) {
+    func requireNoLoss(by renames: JobRenames) throws {
         guard let lost = namesLost(by: renames).first else { return }
         throw Problems.renames.policyInManifest(name, lost)
     }
@@ -43,7 +43,7 @@ struct PolicyCoverage {
     static func step(
         adapting policy: ObjectRecord,
         to renames: JobRenames
-    ) throws(Problem) -> ManifestStep? {
+    ) throws -> ManifestStep? {
         let old = Self(policy.key.name, body: policy.body)
         let lost = old.namesLost(by: renames)
         guard let first = lost.first else { return nil }

@@ -25,7 +25,7 @@ package struct RenameService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> (record: ObjectRecord, warnings: [Reason]) {
+    ) async throws -> (record: ObjectRecord, warnings: [Reason]) {
         try caller.require(.editJob)
         return try await editor.retryingConflicts(expectation) {
             try ObjectName.check(newName)
@@ -60,7 +60,7 @@ package struct RenameService: OperationService {
     package func currentName(
         for tombstone: ObjectRecord,
         as caller: Caller
-    ) async throws(Problem) -> String? {
+    ) async throws -> String? {
         guard caller.app == nil else { return nil }
         try await editor.catchUp()
         var name: String?
@@ -75,7 +75,7 @@ package struct RenameService: OperationService {
     ///
     /// It also adds warnings. An object that is already in `steps`, the planned edits, is not
     /// adjusted: its manifest must use the new name.
-    func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws(Problem) {
+    func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws {
         let edits = steps.compactMap(\.edit)
         let renames = JobRenames(in: edits)
         guard !renames.newNames.isEmpty else { return }
@@ -107,7 +107,7 @@ package struct RenameService: OperationService {
         for renames: JobRenames,
         besides steps: [ManifestStep],
         in tenant: String
-    ) async throws(Problem) -> [ManifestStep] {
+    ) async throws -> [ManifestStep] {
         var stored = try await policies(in: tenant)
         for step in steps where step.subject == .object(.policy) {
             let present = stored.removeValue(forKey: step.name)
@@ -128,7 +128,7 @@ package struct RenameService: OperationService {
     private func requireNoOtherSource(
         of job: ObjectRecord,
         than caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         let name = job.key.name
         // After a rename by code, declarations with the old name still reach the job.
         if caller.role != .worker, let app = job.jobSpec?.task.app {
@@ -140,7 +140,7 @@ package struct RenameService: OperationService {
         }
     }
 
-    private func nameReferences(in tenant: String) async throws(Problem) -> JobNameReferences {
+    private func nameReferences(in tenant: String) async throws -> JobNameReferences {
         try await editor.catchUp()
         return try await JobNameReferences(
             silences: messageLog.silences(at: clock.now).filter { $0.tenant == tenant },
@@ -150,7 +150,7 @@ package struct RenameService: OperationService {
     }
 
     /// The policies in the replica, by name.
-    func policies(in tenant: String) async throws(Problem) -> [String: ObjectRecord] {
+    func policies(in tenant: String) async throws -> [String: ObjectRecord] {
         var policies: [String: ObjectRecord] = [:]
         try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0 }
         return policies

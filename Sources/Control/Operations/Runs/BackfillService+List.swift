@@ -17,9 +17,9 @@ extension BackfillService {
         of job: String?,
         limit: Int,
         as caller: Caller
-    ) async throws(Problem) -> (found: [BackfillProgress], hasMore: Bool) {
+    ) async throws -> (found: [BackfillProgress], hasMore: Bool) {
         if let job { _ = try await editor.record(caller.job(job)) }
-        let all = try await withStore { try await $0.backfills(in: caller.tenant) }
+        let all = try await store.backfills(in: caller.tenant)
         var found: [BackfillProgress] = []
         for record in all
         where job.isNil(or: record.name.name) && caller.sees(record.name) {
@@ -32,8 +32,7 @@ extension BackfillService {
     /// The progress of the backfill `id`.
     ///
     /// - Throws: If there is no such backfill, or its job is deleted.
-    package func backfill(_ id: String, as caller: Caller) async throws(Problem) -> BackfillProgress
-    {
+    package func backfill(_ id: String, as caller: Caller) async throws -> BackfillProgress {
         guard let record = try await backfillRecord(id, in: caller.tenant),
             caller.sees(record.name),
             let progress = try await progress(of: record)
@@ -47,7 +46,7 @@ extension BackfillService {
     package func cancelBackfill(
         _ id: String,
         as caller: Caller
-    ) async throws(Problem) -> BackfillProgress {
+    ) async throws -> BackfillProgress {
         try caller.require(.cancelStarts)
         let record = try await backfill(id, as: caller).record
         let name = record.name.name
@@ -61,15 +60,15 @@ extension BackfillService {
         return try await backfill(id, as: caller)
     }
 
-    func backfillRecord(_ id: String, in tenant: String) async throws(Problem) -> BackfillRecord? {
+    func backfillRecord(_ id: String, in tenant: String) async throws -> BackfillRecord? {
         guard id.utf8.count <= 40, id.allSatisfy(\.isHexDigit) else { return nil }
-        return try await withStore { try await $0.backfills(in: tenant, id: id).first }
+        return try await store.backfills(in: tenant, id: id).first
     }
 
     /// `first` and the jobs that run after it for the same scheduled times.
     func chain(
         of first: ObjectRecord
-    ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {
+    ) async throws -> [(name: String, uid: UID, job: Job?)] {
         let job = first.validJob
         guard job?.links.followers.isEmpty == false else {
             return [(first.key.name, first.uid, job)]
@@ -80,7 +79,7 @@ extension BackfillService {
         }
     }
 
-    private func progress(of record: BackfillRecord) async throws(Problem) -> BackfillProgress? {
+    private func progress(of record: BackfillRecord) async throws -> BackfillProgress? {
         guard let first = try await editor.current(record.name), first.uid == record.job,
             let from = record.starts.first?.scheduledTime,
             let end = record.starts.last?.scheduledTime
@@ -88,20 +87,18 @@ extension BackfillService {
         let chain = try await chain(of: first)
         let keep = first.validJob?.spec.keep ?? Retention()
         let limit = Self.runLimit
-        return try await convertingErrors {
-            var records = BackfillProgress.ChainRecords()
-            // Read in the order in which work progresses, so that none is missed between reads.
-            for (name, job, _) in chain {
-                records.names[job] = name
-                records.waiting += try await store.pendingStarts(of: job)
-                let filter = RunFilter.matching(job: job, from: from, through: end, limit: limit)
-                records.runs += try await store.runs(filter)
-                let later = try await store.pendingStarts(of: job)
-                records.waiting += later.filter(\.cause.isFurtherAttempt)
-                let skips = try await store.skips(of: job, from: from, through: end, limit: limit)
-                records.skips[job] = skips
-            }
-            return BackfillProgress(record, records, keeping: keep.runs)
+        var records = BackfillProgress.ChainRecords()
+        // Read in the order in which work progresses, so that none is missed between reads.
+        for (name, job, _) in chain {
+            records.names[job] = name
+            records.waiting += try await store.pendingStarts(of: job)
+            let filter = RunFilter.matching(job: job, from: from, through: end, limit: limit)
+            records.runs += try await store.runs(filter)
+            let later = try await store.pendingStarts(of: job)
+            records.waiting += later.filter(\.cause.isFurtherAttempt)
+            let skips = try await store.skips(of: job, from: from, through: end, limit: limit)
+            records.skips[job] = skips
         }
+        return BackfillProgress(record, records, keeping: keep.runs)
     }
 }

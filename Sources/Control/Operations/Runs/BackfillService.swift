@@ -66,7 +66,7 @@ package struct BackfillService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> Backfill {
+    ) async throws -> Backfill {
         try caller.require(.backfillJob)
         try options.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
@@ -107,7 +107,7 @@ package struct BackfillService: OperationService {
 
     /// Whether the plan's period before the job's creation was backfilled before an edit of the
     /// schedule, which also changes the times of that period.
-    private func wasBackfilledUnderOtherSchedule(_ plan: Plan) async throws(Problem) -> Bool {
+    private func wasBackfilledUnderOtherSchedule(_ plan: Plan) async throws -> Bool {
         let (record, job) = plan.job
         let edits = job.eras.filter {
             $0.schedule != job.spec.schedule || $0.timeZone != job.spec.timeZone
@@ -123,14 +123,13 @@ package struct BackfillService: OperationService {
         }
     }
 
-    func backfilledRanges(of job: ObjectRecord) async throws(Problem) -> [BackfilledRange] {
-        try await withStore { try await $0.ledger(under: BackfilledRange.prefix(of: job)) }
+    func backfilledRanges(of job: ObjectRecord) async throws -> [BackfilledRange] {
+        try await store.ledger(under: BackfilledRange.prefix(of: job))
             .compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
     }
 
     /// The job's schedules over time, using the calendars in this member's replica.
-    package func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline
-    {
+    package func timeline(of record: ObjectRecord, _ job: Job) async throws -> JobTimeline {
         try await editor.timeline(of: record, job)
     }
 
@@ -145,7 +144,7 @@ package struct BackfillService: OperationService {
         in range: ClosedRange<Instant>,
         keeping keep: Retention,
         along timeline: JobTimeline
-    ) async throws(Problem) -> [ClosedRange<Instant>] {
+    ) async throws -> [ClosedRange<Instant>] {
         let all = try await backfilledRanges(of: job)
         let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }
         let near = all.filter { $0.scheduledTimes.overlaps(range) }
@@ -154,7 +153,7 @@ package struct BackfillService: OperationService {
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
         let acceptance = try await acceptedAt()
         let newest = RunFilter.matching(job: job.uid, limit: max(1, count))
-        let claims = try await withStore { try await $0.runs(newest) }.map(\.claimedAt)
+        let claims = try await store.runs(newest).map(\.claimedAt)
         // Runs between a backup and its restore have left no records.
         let lost = near.filter {
             $0.requestedAt <= acceptance
@@ -164,7 +163,7 @@ package struct BackfillService: OperationService {
     }
 
     /// When an admin last accepted a restored store; the start of time if never.
-    func acceptedAt() async throws(Problem) -> Instant {
+    func acceptedAt() async throws -> Instant {
         HistoryAcceptance(try await ledger.bytes(HistoryAcceptance.key)).at
     }
 
@@ -173,7 +172,7 @@ package struct BackfillService: OperationService {
         of options: BackfillOptions,
         _ job: ObjectRecord,
         _ intent: Intent
-    ) async throws(Problem) -> String? {
+    ) async throws -> String? {
         if let id = options.continued {
             let record = try await backfillRecord(id, in: job.key.tenant)
             guard record?.job == job.uid, record?.cancelledBy == nil else {
@@ -191,7 +190,7 @@ package struct BackfillService: OperationService {
         id backfill: String?,
         _ caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> [BackfillVerdict] {
+    ) async throws -> [BackfillVerdict] {
         let (record, keep, options) = (plan.job.record, plan.job.job.spec.keep, plan.options)
         let uncertainRanges = try await prunedBackfillRanges(
             of: record,
@@ -223,7 +222,7 @@ package struct BackfillService: OperationService {
             let span = "instants: \(times[start]) … \(period.scheduledTimes.upperBound)"
             let entry = audit("job.backfill", order.job.name, by: caller, diff: [span])
             let writes = entry + period.writes(for: record)
-            verdicts += try await retryingUnknownOutcome {
+            verdicts += try await repeatingUnknownOutcome {
                 try await store.backfill(order, id: id, author: caller.name, posting: writes)
             }
         }

@@ -31,11 +31,11 @@ package struct DrainService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         try caller.require(.drainNode)
         let nodes =
             try await fleet.nodes
-            + withStore { try await $0.sessions().filter(\.isLive).map(\.node.name) }
+            + store.sessions().filter(\.isLive).map(\.node.name)
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))
             throw Problems.edits.noSuchNode(name, near)
@@ -69,10 +69,9 @@ package struct DrainService: OperationService {
             let node = NodeName(key.name)
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
-            let runs = try await convertingErrors {
+            let runs =
                 try await store.runs(filter)
-                    + store.openTimerRuns(in: nil).filter { $0.node == node }
-            }
+                + store.openTimerRuns(in: nil).filter { $0.node == node }
             guard !runs.isEmpty, let drain = try await editor.current(key),
                 NodeDocument.isDraining(drain.body)
             else { return }

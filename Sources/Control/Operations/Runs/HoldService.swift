@@ -14,10 +14,10 @@ package struct HoldService: OperationService {
     ///
     /// - Returns: The revision of the job list that includes the change.
     /// - Throws: If a member of an earlier release, which would ignore a hold, is running.
-    package func set(reason: String?, as caller: Caller) async throws(Problem) -> Revision {
+    package func set(reason: String?, as caller: Caller) async throws -> Revision {
         try caller.require(.holdCluster)
         if reason != nil { try editor.requireSupport(for: .clusterHold) }
-        let present = try await withStore { try await $0.object(ClusterHold.key) }
+        let present = try await store.object(ClusterHold.key)
         guard ClusterHold(present)?.reason != reason else {
             return try await editor.storeRevision()
         }
@@ -55,7 +55,7 @@ package struct HoldService: OperationService {
 
 extension Replica {
     /// The cluster's hold, as far as this member knows.
-    package nonisolated func hold() async throws(Problem) -> ClusterHold? {
+    package nonisolated func hold() async throws -> ClusterHold? {
         ClusterHold(try await object(ClusterHold.key))
     }
 }

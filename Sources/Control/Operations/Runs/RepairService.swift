@@ -30,7 +30,7 @@ package struct RepairService: OperationService {
         isAgain: Bool = false,
         as caller: Caller,
         _ id: RequestID = .random
-    ) async throws(Problem) -> PendingStart {
+    ) async throws -> PendingStart {
         try caller.require(.retryRun)
         let run = try await runs.run(run, of: caller)
         let requestKey = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
@@ -62,7 +62,7 @@ package struct RepairService: OperationService {
         isAgain: Bool,
         isWholeChain: Bool,
         as caller: Caller
-    ) async throws(Problem) -> RetryPlanView {
+    ) async throws -> RetryPlanView {
         try caller.require(.retryRun)
         let run = try await runs.run(id, of: caller)
         let outcome: FlowOutcome
@@ -103,7 +103,7 @@ package struct RepairService: OperationService {
         _ id: RunID,
         _ options: MarkOptions,
         as caller: Caller
-    ) async throws(Problem) -> RunRecord {
+    ) async throws -> RunRecord {
         try caller.require(.markRun)
         try options.check()
         let run = try await runs.run(id, of: caller)
@@ -142,7 +142,7 @@ package struct RepairService: OperationService {
     }
 
     /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
-    private static func refuse(ofTimer run: RunRecord) throws(Problem) {
+    private static func refuse(ofTimer run: RunRecord) throws {
         guard let key = run.cause.timer else { return }
         throw Problems.timers.runOfTimer(run.id, run.name.name, key.text)
     }
@@ -152,7 +152,7 @@ package struct RepairService: OperationService {
         of run: RunRecord,
         isAgain: Bool,
         _ caller: Caller
-    ) async throws(Problem) -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
+    ) async throws -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
         try Self.refuse(ofTimer: run)
         guard !run.state.isOpen else { throw Problems.starts.runInProgress(run.id) }
         let record = try await job(of: run)
@@ -185,7 +185,7 @@ package struct RepairService: OperationService {
     }
 
     /// The job of `run`, verified by UID because another job may have its name now.
-    private func job(of run: RunRecord) async throws(Problem) -> ObjectRecord {
+    private func job(of run: RunRecord) async throws -> ObjectRecord {
         guard let job = try await editor.current(run.name), job.uid == run.key.job else {
             throw Problems.starts.jobOfRunDeleted(run.id, run.name.name)
         }
@@ -198,8 +198,8 @@ package struct RepairService: OperationService {
         ofAttempt attempt: Int,
         after run: RunRecord,
         _ caller: Caller
-    ) async throws(Problem) -> PendingStart {
-        let waiting = try await withStore { try await $0.pendingStarts(of: run.key.job) }
+    ) async throws -> PendingStart {
+        let waiting = try await store.pendingStarts(of: run.key.job)
         let (time, now) = (run.key.scheduledTime, clock.now)
         let key = RunKey(job: run.key.job, scheduledTime: time, attempt: attempt)
         let cause = Cause.manual(by: caller.name)

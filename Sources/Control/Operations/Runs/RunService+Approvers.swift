@@ -16,7 +16,7 @@ extension RunService {
         unlessGivenAt excused: Instant? = nil,
         besides askedAgain: Set<String> = [],
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         var seen: Set<String> = []
         for job in jobs {
             var rest = job.jobSpec?.flow.after.keys.sorted() ?? []
@@ -51,7 +51,7 @@ extension RunService {
         toRetry scheduledTime: Instant,
         from first: String,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         let graph = try await editor.graph(around: first, tenant: caller.tenant)
         guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
             return
@@ -86,7 +86,7 @@ extension RunService {
         in graph: JobGraph,
         at scheduledTime: Instant,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         guard graph.hasApproval(closedTo: caller) else { return }
         let downstream = Set(names.flatMap(graph.followersInChain))
         let steps = try await steps(in: graph, at: scheduledTime)
@@ -108,10 +108,10 @@ extension RunService {
         try await requireApprover(before: repeated, besides: downstream.union(names), caller)
     }
 
-    private func hasSucceeded(_ job: UID, at time: Instant?) async throws(Problem) -> Bool {
+    private func hasSucceeded(_ job: UID, at time: Instant?) async throws -> Bool {
         guard let time else { return false }
         let key = RunKey(job: job, scheduledTime: time, attempt: 1)
-        let step = try await withStore { try await $0.steps(of: [key])[0] }
+        let step = try await store.steps(of: [key])[0]
         return step?.phase == .ended && step?.state == .succeeded
     }
 }

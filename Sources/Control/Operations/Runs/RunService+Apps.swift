@@ -25,18 +25,20 @@ extension RunService {
         parameters: Value? = nil,
         as caller: Caller,
         _ id: RequestID = .random
-    ) async throws(Problem) -> PendingStart {
+    ) async throws -> PendingStart {
         let record = try await jobOfApp(name, caller)
-        do throws(Problem) {
+        do {
             let job = try Editor.decode(record)
             if job.isPaused(at: clock.now) { throw Problems.starts.codeStartsPausedJob(name) }
             try await requireNoForeignJob(before: record, job.spec, caller)
             return try await enqueue(record, job, parameters, as: caller, id)
         } catch {
             if error.isTransient { throw error }
-            let first = try await withStore {
-                try await $0.recordedStart(of: id, in: caller.tenant, author: caller.name)
-            }
+            let first = try await store.recordedStart(
+                of: id,
+                in: caller.tenant,
+                author: caller.name
+            )
             guard let first else { throw error }
             return first
         }
@@ -47,7 +49,7 @@ extension RunService {
         before record: ObjectRecord,
         _ spec: JobSpec,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         guard let scope = AppScope(caller) else { return }
         for name in spec.flow.after.keys {
             if scope.owns(name, try await editor.current(caller.job(name))?.jobSpec) { continue }
@@ -65,16 +67,16 @@ extension RunService {
         of name: String,
         at time: Instant,
         as caller: Caller
-    ) async throws(Problem) -> StartProgress {
+    ) async throws -> StartProgress {
         let key = RunKey(job: try await jobOfApp(name, caller).uid, scheduledTime: time)
-        guard let progress = try await withStore({ try await $0.progress(of: key) }) else {
+        guard let progress = try await store.progress(of: key) else {
             throw Problems.starts.noStartAtTime(name, time)
         }
         return progress
     }
 
     /// Reads a job that the caller's app runs, without revealing which other jobs exist.
-    private func jobOfApp(_ name: String, _ caller: Caller) async throws(Problem) -> ObjectRecord {
+    private func jobOfApp(_ name: String, _ caller: Caller) async throws -> ObjectRecord {
         guard ObjectKey.isValid(name: name) else {
             throw .invalid(Problems.starts.startNameInvalid(), at: "#/job")
         }
@@ -83,7 +85,7 @@ extension RunService {
             return try await editor.record(caller.job(name), orRenamedBy: nil)
         }
         try caller.requireWorkerAccess(of: app)
-        do throws(Problem) {
+        do {
             let record = try await editor.record(caller.job(name), orRenamedBy: app)
             if record.salvagedJob?.spec.task.app == app { return record }
         } catch  where error.kind == .notFound {}

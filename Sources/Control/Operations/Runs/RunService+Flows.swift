@@ -8,7 +8,7 @@ extension RunService {
     /// Retries the unsuccessful jobs in a run's chain, and the jobs after them.
     ///
     /// - Returns: The jobs that run again; empty if there was nothing to fix.
-    package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
+    package func retryChain(of id: RunID, as caller: Caller) async throws -> [String] {
         try caller.require(.retryRun)
         let (order, run) = try await retryOrder(forChainOf: id, caller)
         return try await submit(order, "chain.retry", run, caller).jobs
@@ -19,7 +19,7 @@ extension RunService {
         from name: String,
         at scheduledTime: Instant,
         as caller: Caller
-    ) async throws(Problem) -> [String] {
+    ) async throws -> [String] {
         try caller.require(.retryRun)
         let record = try await editor.record(caller.job(name))
         _ = try await graph(around: name, as: caller)
@@ -33,7 +33,7 @@ extension RunService {
     /// Kills the runs in a run's chain, and stops further starts for the same scheduled time.
     ///
     /// - Returns: The jobs that were in progress.
-    package func killChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
+    package func killChain(of id: RunID, as caller: Caller) async throws -> [String] {
         try caller.require(.killRun)
         let (run, first) = try await chain(of: id, caller)
         let order = FlowOrder.kill(first.uid, run.key.scheduledTime, by: caller.name)
@@ -48,7 +48,7 @@ extension RunService {
         approving: Bool,
         reason: String,
         as caller: Caller
-    ) async throws(Problem) -> RunRecord {
+    ) async throws -> RunRecord {
         try caller.require(.approveRun)
         let run = try await pendingApproval(after: try await run(id, of: caller))
         let id = run.id
@@ -79,7 +79,7 @@ extension RunService {
     }
 
     /// Moves a waiting approval to another node, which does not count as a failed attempt.
-    func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
+    func move(approval run: RunRecord, as caller: Caller) async throws {
         let reason = Reasons.endings.approvalMoved(run.node)
         let order = FlowOrder.forceClose(run.key.job, run.id, .returned, reason: reason)
         _ = try await submit(order, "run.move", run, caller)
@@ -95,7 +95,7 @@ extension RunService {
     }
 
     /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
-    private func pendingApproval(after run: RunRecord) async throws(Problem) -> RunRecord {
+    private func pendingApproval(after run: RunRecord) async throws -> RunRecord {
         guard run.state == .returned || run.state == .lost else { return run }
         let time = run.key.scheduledTime
         let filter = RunFilter.matching(job: run.key.job, from: time, through: time)
@@ -108,7 +108,7 @@ extension RunService {
     }
 
     /// All jobs that `after` connects to `name`; throws unless the caller may access each of them.
-    package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
+    package func graph(around name: String, as caller: Caller) async throws -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard graph.order.allSatisfy({ caller.filter.admits($0) }) else {
             throw Problems.apps.chainOutsideApp()
@@ -120,7 +120,7 @@ extension RunService {
     func chain(
         of id: RunID,
         _ caller: Caller
-    ) async throws(Problem) -> (RunRecord, first: (name: String, uid: UID)) {
+    ) async throws -> (RunRecord, first: (name: String, uid: UID)) {
         let run = try await run(id, of: caller)
         let graph = try await graph(around: run.name.name, as: caller)
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
@@ -137,7 +137,7 @@ extension RunService {
         _ action: String,
         _ run: RunRecord,
         _ caller: Caller
-    ) async throws(Problem) -> FlowOutcome {
+    ) async throws -> FlowOutcome {
         let entry = audit(action, run.name.name, by: caller, diff: ["run: \(run.id)"])
         return try await submit(order, of: run.name.name, run: run.id, posting: entry)
     }
@@ -150,8 +150,8 @@ extension RunService {
         of name: String,
         run: RunID? = nil,
         posting writes: [LedgerWrite] = []
-    ) async throws(Problem) -> FlowOutcome {
-        let outcome = try await withStore { try await $0.applyFlowOrder(order, posting: writes) }
+    ) async throws -> FlowOutcome {
+        let outcome = try await store.applyFlowOrder(order, posting: writes)
         let subject = run?.text ?? name
         switch outcome.refusal {
         case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)

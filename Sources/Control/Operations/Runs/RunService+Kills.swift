@@ -24,7 +24,7 @@ extension RunService {
         _ id: RunID,
         grace: Duration? = nil,
         as caller: Caller
-    ) async throws(Problem) -> RunRecord {
+    ) async throws -> RunRecord {
         let requestTime = clock.now
         var run = try await kill(id, grace: grace, cancellingTimer: true, as: caller)
         while let successor = run.values.pod?.successor {
@@ -40,9 +40,9 @@ extension RunService {
     }
 
     /// The machine on which the Pod of `run` is stuck, if its node reports that.
-    private func stuckMachine(of run: RunRecord) async throws(Problem) -> String? {
+    private func stuckMachine(of run: RunRecord) async throws -> String? {
         if run.isUnwatched { return nil }
-        let profiles = try await withStore { try await $0.profiles(of: [run.session]) }
+        let profiles = try await store.profiles(of: [run.session])
         return profiles[run.session]?.stuckPods[run.id.text]
     }
 
@@ -55,30 +55,30 @@ extension RunService {
         grace: Duration? = nil,
         cancellingTimer: Bool,
         as caller: Caller
-    ) async throws(Problem) -> RunRecord {
+    ) async throws -> RunRecord {
         try caller.require(.killRun)
         let run = try await run(id, of: caller)
         guard run.state.isOpen || grace == nil else { return run }
         let author = caller.name
         let order = KillOrder(run: run.id, author: author, grace: grace, requestedAt: clock.now)
         let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
-        let marked = try await convertingErrors {
-            guard let key = run.cause.timer else {
-                return try await store.kill(order, posting: writes)
-            }
+        let marked: RunRecord?
+        if let key = run.cause.timer {
             let kill = TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job)
             _ = try await store.timers(kill, posting: writes)
             // The kill is committed, so a failed read must not fail it.
             var known = run
             if run.state.isOpen { known.kill = run.kill ?? order }
-            return await ifAvailable { try await store.anyRun(id) } ?? known
+            marked = await ifAvailable { try await store.anyRun(id) } ?? known
+        } else {
+            marked = try await store.kill(order, posting: writes)
         }
         if run.state.isOpen { await fleet.send(order, to: run.node) }
         return marked ?? run
     }
 
     /// The run called `id`, unless it is another tenant's.
-    package func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
+    package func run(_ id: RunID, of caller: Caller) async throws -> RunRecord {
         guard let run = try await editor.tenancy.run(id, of: caller.tenant),
             caller.filter.admits(run.name.name)
         else { throw .noSuchRun(id) }

@@ -9,7 +9,7 @@ extension RunService {
     func retryOrder(
         forChainOf id: RunID,
         _ caller: Caller
-    ) async throws(Problem) -> (order: FlowOrder, run: RunRecord) {
+    ) async throws -> (order: FlowOrder, run: RunRecord) {
         let (run, first) = try await chain(of: id, caller)
         let time = run.key.scheduledTime
         try await requireApprover(toRetry: time, from: first.name, caller)
@@ -24,7 +24,7 @@ extension RunService {
         from name: String,
         at scheduledTime: Instant,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         guard let later = try await overtakingTime(of: name, at: scheduledTime, caller),
             let next = try await submit(.dryRun(order), of: name).jobs.first
         else { return }
@@ -42,14 +42,14 @@ extension RunService {
         of name: String,
         at scheduledTime: Instant,
         _ caller: Caller
-    ) async throws(Problem) -> Instant? {
+    ) async throws -> Instant? {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard let head = graph.chainRoots[name], let first = graph.members[head],
             first.job.spec.flow.isSerial
         else { return nil }
         let steps = try await steps(in: graph, at: scheduledTime)
         guard steps[name]?.isStandalone != true else { return nil }
-        let runs = try await withStore { try await $0.runs(.matching(job: first.uid)) }
+        let runs = try await store.runs(.matching(job: first.uid))
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
         if let lost = try await lostTime(after: last) { return lost }
         return steps[head] != nil || last.key.scheduledTime == scheduledTime
@@ -57,12 +57,15 @@ extension RunService {
     }
 
     /// A scheduled time after `run` for which a restore lost the record of whether its job ran.
-    private func lostTime(after run: RunRecord) async throws(Problem) -> Instant? {
+    private func lostTime(after run: RunRecord) async throws -> Instant? {
         let (key, start) = (run.name, run.claimedAt)
         let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await withStore {
-            try await $0.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
-        }
+        let skips = try await store.skips(
+            of: record.uid,
+            from: start,
+            through: clock.now,
+            limit: 1_000
+        )
         let timeline = try await editor.timeline(of: record, job)
         for skip in skips where skip.reason == .history {
             if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
@@ -76,10 +79,10 @@ extension RunService {
     func steps(
         in graph: JobGraph,
         at scheduledTime: Instant
-    ) async throws(Problem) -> [String: FlowStep] {
+    ) async throws -> [String: FlowStep] {
         let members = graph.members.sorted { $0.key < $1.key }
         let keys = members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
-        let steps = zip(members.map(\.key), try await withStore { try await $0.steps(of: keys) })
+        let steps = zip(members.map(\.key), try await store.steps(of: keys))
         return Dictionary(uniqueKeysWithValues: steps).compactMapValues(\.self)
     }
 }

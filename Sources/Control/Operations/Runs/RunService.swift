@@ -31,7 +31,7 @@ package struct RunService: OperationService {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ id: RequestID = .random
-    ) async throws(Problem) -> PendingStart {
+    ) async throws -> PendingStart {
         try caller.require(.startJob)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
@@ -46,7 +46,7 @@ package struct RunService: OperationService {
         inputs: [String: String] = [:],
         as caller: Caller,
         _ id: RequestID
-    ) async throws(Problem) -> PendingStart {
+    ) async throws -> PendingStart {
         let given = try job.spec.inputs(ofParameters: parameters)
         try await requireAccepted(given.under(InputName.parameterPrefix), downstreamOf: job, caller)
         guard PingTask(record.body) == nil else {
@@ -58,15 +58,13 @@ package struct RunService: OperationService {
         let diff = all.map { "\($0): \($1)" }.sorted()
         let key = record.key
         let entry = audit("job.start", key.name, by: caller, diff: diff)
-        let pendingStart = try await withStore {
-            try await $0.addManualStart(
-                key,
-                id: id,
-                author: caller.name,
-                inputs: all,
-                posting: entry
-            )
-        }
+        let pendingStart = try await store.addManualStart(
+            key,
+            id: id,
+            author: caller.name,
+            inputs: all,
+            posting: entry
+        )
         await fleet.announceStarts()
         return pendingStart
     }
@@ -78,7 +76,7 @@ package struct RunService: OperationService {
         _ parameters: [String: String],
         downstreamOf first: Job,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         guard !parameters.isEmpty, !first.spec.isFollower else { return }
         var rest = first.links.followers.keys.sorted()
         var seen = Set(rest)
@@ -114,7 +112,7 @@ package struct RunService: OperationService {
         of name: String,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller
-    ) async throws(Problem) -> [PendingStart] {
+    ) async throws -> [PendingStart] {
         try await cancel(try await startsToCancel(of: name, expectation, caller), caller)
     }
 
@@ -131,7 +129,7 @@ package struct RunService: OperationService {
         within time: Duration = WaitingStarts.cancelTimeLimit,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller
-    ) async throws(Problem) -> (cancelled: [PendingStart], left: Int) {
+    ) async throws -> (cancelled: [PendingStart], left: Int) {
         let waiting = try await startsToCancel(of: name, expectation, caller)
         let deadline = SystemClock.monotonic + time
         var cancelled: [PendingStart] = []
@@ -148,11 +146,11 @@ package struct RunService: OperationService {
         of name: String,
         _ expectation: ObjectExpectation,
         _ caller: Caller
-    ) async throws(Problem) -> [PendingStart] {
+    ) async throws -> [PendingStart] {
         try caller.require(.cancelStarts)
         let record = try await editor.record(caller.job(name))
         try expectation.check(record)
-        return try await withStore { try await $0.pendingStarts(of: record.uid) }
+        return try await store.pendingStarts(of: record.uid)
     }
 
     /// Cancels one pending start, by the `id` shown in listings.
@@ -162,12 +160,12 @@ package struct RunService: OperationService {
     package func cancelStart(
         _ id: String,
         as caller: Caller
-    ) async throws(Problem) -> [PendingStart] {
+    ) async throws -> [PendingStart] {
         try caller.require(.cancelStarts)
         var found: [PendingStart] = []
         if let number = Int64(id) {
             let filter = PendingStartFilter.id(PendingStartID(number))
-            found = try await withStore { try await $0.pendingStarts(filter, limit: 1) }
+            found = try await store.pendingStarts(filter, limit: 1)
                 .pendingStarts
         }
         let cancelled = try await cancel(found.filter { caller.sees($0.name) }, caller)
@@ -181,20 +179,18 @@ package struct RunService: OperationService {
     private func cancel(
         _ pendingStarts: [PendingStart],
         _ caller: Caller
-    ) async throws(Problem) -> [PendingStart] {
+    ) async throws -> [PendingStart] {
         var cancelled: [PendingStart] = []
         let author = fleet.lacking(.cancelledTimes).isEmpty ? caller.name : nil
         for pendingStart in pendingStarts {
             let diff = ["instant: \(pendingStart.key.scheduledTime)"]
             let entry = audit("job.cancel", pendingStart.name.name, by: caller, diff: diff)
-            let found = try await withStore {
-                try await $0.cancel(
-                    pendingStart.id,
-                    of: pendingStart.key.job,
-                    by: author,
-                    posting: entry
-                )
-            }
+            let found = try await store.cancel(
+                pendingStart.id,
+                of: pendingStart.key.job,
+                by: author,
+                posting: entry
+            )
             if let found { cancelled.append(found) }
         }
         return cancelled

@@ -46,7 +46,7 @@ package struct AuditService: OperationService {
     package func list(
         _ filter: AuditFilter,
         as caller: Caller
-    ) async throws(Problem) -> AuditPage {
+    ) async throws -> AuditPage {
         try caller.require(filter.isForAllTenants ? .governAccess : .readAudit)
         // Allow for skew: numbers use the store's clock, and entries their master's.
         let oldest = filter.from.map {
@@ -60,9 +60,7 @@ package struct AuditService: OperationService {
         var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
-            let found = try await withStore {
-                try await $0.audit(after: lowerBound, before: before, limit: 500)
-            }
+            let found = try await store.audit(after: lowerBound, before: before, limit: 500)
             for (number, entry) in found {
                 if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry) {
                     let bytes = entry.diff.reduce(0) { $0 + $1.utf8.count }

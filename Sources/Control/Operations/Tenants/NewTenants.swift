@@ -23,15 +23,15 @@ package final class NewTenants: Sendable {
 
     /// Runs `work` and records the tenants that it creates.
     package func observe<Answer: Sendable>(
-        _ work: () async throws(Problem) -> Answer
-    ) async throws(Problem) -> Answer {
-        try await convertingErrors { try await Self.current.withValue(self) { try await work() } }
+        _ work: () async throws -> Answer
+    ) async throws -> Answer {
+        try await Self.current.withValue(self) { try await work() }
     }
 
     /// Reports that the current operation creates the tenant `name`.
     ///
     /// - Throws: If the observer forbids new tenants.
-    static func announce(_ name: String) throws(Problem) {
+    static func announce(_ name: String) throws {
         guard let observer = current.get() else { return }
         guard observer.rule == .allowed else {
             let problem = Problems.tenants.wouldCreateTenant(name.sanitized)

@@ -35,7 +35,7 @@ package struct Tenancy: Sendable {
     /// ``NewTenants``.
     ///
     /// - Complexity: One read of the store, except for a tenant's first addition.
-    package func admit(to names: Set<String>) async throws(Problem) -> [LedgerWrite] {
+    package func admit(to names: Set<String>) async throws -> [LedgerWrite] {
         guard !names.isEmpty else { return [] }
         let guardKey = LedgerKind.removalTurn.prefix
         let keys = names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
@@ -53,7 +53,7 @@ package struct Tenancy: Sendable {
     /// Notifies ``NewTenants`` of the `names` that do not exist yet.
     ///
     /// - Throws: If an old member would expose the history of a removed tenant with the same name.
-    func announce(_ names: Set<String>) async throws(Problem) {
+    func announce(_ names: Set<String>) async throws {
         for name in names.sorted() where try await !exists(name) {
             let outdated = fleet?.lacking(.recreatedTenants) ?? []
             if !outdated.isEmpty, try await removal(of: name) != nil {
@@ -67,7 +67,7 @@ package struct Tenancy: Sendable {
     // MARK: Queries
 
     /// Whether the tenant `name` has been created and not removed since.
-    func exists(_ name: String) async throws(Problem) -> Bool {
+    func exists(_ name: String) async throws -> Bool {
         let keys = [LedgerKind.addition.key(name), LedgerKind.settings.key(name)]
         guard name != Self.standard, try await ledger.values(keys).isEmpty else { return true }
         // Releases up to 0.2.0 did not record additions.
@@ -79,25 +79,25 @@ package struct Tenancy: Sendable {
     }
 
     /// Throws if the caller's tenant does not exist.
-    func requireTenant(of caller: Caller) async throws(Problem) {
+    func requireTenant(of caller: Caller) async throws {
         // Any other caller has a token or role in the tenant, which implies that it exists.
         guard caller.clusterRole != nil else { return }
         guard try await exists(caller.tenant) else { throw Problem.noTenant(caller.tenant) }
     }
 
     /// Whether the job list has tombstones of the tenant `name` that postdate its last removal.
-    func hasTombstones(_ name: String) async throws(Problem) -> Bool {
+    func hasTombstones(_ name: String) async throws -> Bool {
         let removed = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
-            let found = try await convertingErrors {
-                try await store.objects(of: kind, in: name, limit: 1) { $0.revision > removed }
+            let found = try await store.objects(of: kind, in: name, limit: 1) {
+                $0.revision > removed
             }
             if !found.isEmpty { return true }
         }
         return false
     }
 
-    func hasUsers(_ name: String) async throws(Problem) -> Bool {
+    func hasUsers(_ name: String) async throws -> Bool {
         try await ledger.values(under: LedgerKind.user.prefix).contains {
             User($0.value).roles[name] != nil
         }
@@ -108,20 +108,18 @@ package struct Tenancy: Sendable {
         of kind: ObjectKind,
         ownedBy name: String,
         limit: Int = .max
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         guard kind.owner != .cluster else { return [] }
         let namespace = kind.owner == .namedInBody ? "system" : name
-        return try await convertingErrors {
-            try await store.objects(of: kind, in: namespace, limit: limit) {
-                !$0.isDeleted && ObjectKind.tenant(of: $0.key, body: $0.body) == name
-            }
+        return try await store.objects(of: kind, in: namespace, limit: limit) {
+            !$0.isDeleted && ObjectKind.tenant(of: $0.key, body: $0.body) == name
         }
     }
 
     // MARK: Removing
 
     /// The writes for the commit that removes a tenant; get them before reading its contents.
-    func writes(removing name: String) async throws(Problem) -> [LedgerWrite] {
+    func writes(removing name: String) async throws -> [LedgerWrite] {
         let addition = LedgerKind.addition.key(name)
         let removal = LedgerKind.removal.key(name)
         let found = try await ledger.values([addition, removal])
@@ -135,20 +133,20 @@ package struct Tenancy: Sendable {
     }
 
     /// Deletes the ledger entries of tenants being removed; safe to run on several masters at once.
-    package func finishRemovals() async throws(Problem) {
+    package func finishRemovals() async throws {
         let removals = try await ledger.values(under: LedgerKind.removal.prefix)
-        try await removals.attemptEach { removal async throws(Problem) in
+        try await removals.attemptEach { removal in
             try await finishRemoval(of: removal.name, stored: removal.value)
         }
     }
 
     /// Deletes the ledger entries of the tenant `name`, if its removal is unfinished.
-    func finishRemoval(of name: String) async throws(Problem) {
+    func finishRemoval(of name: String) async throws {
         let stored = try await ledger.value(LedgerKind.removal.key(name))
         try await finishRemoval(of: name, stored: stored)
     }
 
-    private func finishRemoval(of name: String, stored: Value?) async throws(Problem) {
+    private func finishRemoval(of name: String, stored: Value?) async throws {
         guard let stored, !TenantRemoval(stored).isFinished else { return }
         try await TenantSweep(tenancy: self, tenant: name, begun: stored).run()
     }
@@ -176,11 +174,11 @@ extension Problem {
 
 extension Ledger {
     /// Whether the cluster was created with `init --isolate-tenants`.
-    package func isolatesTenants() async throws(Problem) -> Bool {
+    package func isolatesTenants() async throws -> Bool {
         try await value(LedgerKind.tenantIsolation.prefix) == true
     }
 
-    package func setIsolatesTenants(_ isolates: Bool) async throws(Problem) {
+    package func setIsolatesTenants(_ isolates: Bool) async throws {
         try await post([.setting(LedgerKind.tenantIsolation.prefix, to: isolates ? true : nil)])
     }
 }

@@ -53,27 +53,27 @@ package struct TenantRemoval: Equatable, Sendable {
 
 extension Tenancy {
     /// The last removal of a tenant called `name`, if there was one.
-    package func removal(of name: String) async throws(Problem) -> TenantRemoval? {
+    package func removal(of name: String) async throws -> TenantRemoval? {
         try await ledger.value(LedgerKind.removal.key(name)).map { TenantRemoval($0) }
     }
 
     /// The run `id`, if it belongs to `tenant` and not to a removed tenant with the same name.
-    package func run(_ id: RunID, of tenant: String) async throws(Problem) -> RunRecord? {
-        let run = try await convertingErrors { try await store.anyRun(id) }
+    package func run(_ id: RunID, of tenant: String) async throws -> RunRecord? {
+        let run = try await store.anyRun(id)
         guard let run, run.name.tenant == tenant else { return nil }
         return try await excludingRemoved([run], of: tenant).first
     }
 
     /// The runs that match `filter`, excluding those of a removed tenant with the filter's name.
-    package func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        let runs = try await convertingErrors { try await store.runs(filter) }
+    package func runs(_ filter: RunFilter) async throws -> [RunRecord] {
+        let runs = try await store.runs(filter)
         guard let tenant = filter.tenant else { return runs }
         return try await excludingRemoved(runs, of: tenant)
     }
 
     /// The object `key` or its tombstone, unless the tombstone belongs to a removed tenant.
-    package func objectOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        let record = try await convertingErrors { try await store.object(key) }
+    package func objectOrTombstone(_ key: ObjectKey) async throws -> ObjectRecord? {
+        let record = try await store.object(key)
         guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {
             return record
         }
@@ -83,7 +83,7 @@ extension Tenancy {
     private func excludingRemoved(
         _ runs: [RunRecord],
         of tenant: String
-    ) async throws(Problem) -> [RunRecord] {
+    ) async throws -> [RunRecord] {
         // No tenant is removed while one of its runs is open.
         guard runs.contains(where: { !$0.state.isOpen }),
             let removal = try await removal(of: tenant)

@@ -12,7 +12,7 @@ extension TenantService {
     /// - Throws: If the tenant does not exist, or still has jobs, calendars, tokens, users or open
     ///   runs. Nothing is changed in that case.
     /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
-    package func removeTenant(as caller: Caller) async throws(Problem) {
+    package func removeTenant(as caller: Caller) async throws {
         guard caller.tenant != Tenancy.standard else {
             try caller.require(.governTenants)
             _ = try await ownedObjects(ofIdleTenant: caller.tenant)
@@ -25,7 +25,7 @@ extension TenantService {
     }
 
     /// Deletes the tenant's objects and settings in one commit, and marks the rest for cleanup.
-    func beginRemovingTenant(as caller: Caller) async throws(Problem) {
+    func beginRemovingTenant(as caller: Caller) async throws {
         try caller.require(.governTenants)
         let name = caller.tenant
         try await Ledger.retrying {
@@ -48,7 +48,7 @@ extension TenantService {
             let writes = guards + [.audit(entry)]
             guard !objects.isEmpty else { return try await ledger.post(writes) }
             let edits = objects.map { Editor.delete($0, expecting: .any) }
-            do throws(Problem) {
+            do {
                 _ = try await editor.commit(edits, as: caller, posting: writes)
             } catch {
                 // One of the objects was deleted concurrently.
@@ -60,7 +60,7 @@ extension TenantService {
     /// The objects that are deleted together with the tenant.
     ///
     /// - Throws: An error listing everything that must first be removed explicitly.
-    private func ownedObjects(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
+    private func ownedObjects(ofIdleTenant name: String) async throws -> [ObjectRecord] {
         var ownedObjects: [ObjectRecord] = []
         var remaining: [(words: String, command: String)] = []
         for kind in ObjectKind.allCases {

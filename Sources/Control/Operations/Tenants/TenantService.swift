@@ -11,7 +11,7 @@ package struct TenantService: OperationService {
     package let editor: Editor
 
     /// The sorted names of all existing tenants, including `default`.
-    package func list() async throws(Problem) -> [String] {
+    package func list() async throws -> [String] {
         var names: Set = [Tenancy.standard]
         for kind in [LedgerKind.addition, .settings] {
             names.formUnion(try await ledger.values(under: kind.prefix).map(\.name))
@@ -47,7 +47,7 @@ package struct TenantService: OperationService {
         _ patch: Value,
         replacing isReplacing: Bool = false,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         try caller.require(.editTenant)
         try await changeTenant(as: caller) { old in
             let spec = isReplacing ? patch : MergePatch.apply(patch, to: old)
@@ -58,7 +58,7 @@ package struct TenantService: OperationService {
     func changeTenant(
         as caller: Caller,
         _ change: (TenantSpec) throws -> TenantSpec
-    ) async throws(Problem) {
+    ) async throws {
         try await Ledger.retrying {
             let stored = try await ledger.tenant(caller.tenant)
             let new = try change(stored.spec)
@@ -76,7 +76,7 @@ package struct TenantService: OperationService {
         replacing stored: StoredTenant,
         by new: TenantSpec,
         as caller: Caller
-    ) throws(Problem) -> [LedgerWrite] {
+    ) throws -> [LedgerWrite] {
         let old = stored.spec
         if new.quotas != old.quotas { try caller.require(.governTenants) }
         let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])

@@ -24,26 +24,24 @@ struct TenantSweep {
     private var ledger: Ledger { tenancy.ledger }
     private var removalKey: String { LedgerKind.removal.key(tenant) }
 
-    func run() async throws(Problem) {
-        let jobs = try await convertingErrors {
-            // Aggregate now, or the totals of the tenant's last runs would be written after the
-            // sweep.
-            try await store.addUpRuns()
-            return try await store.objects(of: .job, in: tenant, where: \.isDeleted).map(\.uid.text)
-        }
-        do throws(Problem) {
+    func run() async throws {
+        // Aggregate now, or the totals of the tenant's last runs would be written after the
+        // sweep.
+        try await store.addUpRuns()
+        let jobs = try await store.objects(of: .job, in: tenant, where: \.isDeleted).map(\.uid.text)
+        do {
             for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
             let notifier = try await ledger.value(MessageKeys.notifier)
             if let notifier, NotifierRecord.forgetting(tenant, in: notifier) != notifier {
                 // Even without writes, this removes the tenant from the notifier's record.
                 try await commit([], of: .notifier)
             }
-            let end = try await convertingErrors { try await TenantRemoval(endingIn: store) }
+            let end = try await TenantRemoval(endingIn: store)
             try await commit([.put(removalKey, JSON.bytes(end.value))], of: .removal)
         } catch  where error == Self.finishedElsewhere {}
     }
 
-    private func clear(_ kind: LedgerKind, jobs: [String]) async throws(Problem) {
+    private func clear(_ kind: LedgerKind, jobs: [String]) async throws {
         switch kind.owner {
         case .cluster: break
         case .tenant: try await clear(kind, keys: [tenant])
@@ -78,13 +76,13 @@ struct TenantSweep {
 
     // MARK: Finding
 
-    private func keysNamingTenant(of kind: LedgerKind) async throws(Problem) -> [String] {
+    private func keysNamingTenant(of kind: LedgerKind) async throws -> [String] {
         try await ledger.values(under: kind.prefix)
             .filter { $0.value.text("tenant") == tenant }.map { kind.key($0.name) }
     }
 
     /// The days for which any tenant has an entry, at one read per day.
-    private func days(of kind: LedgerKind) async throws(Problem) -> [String] {
+    private func days(of kind: LedgerKind) async throws -> [String] {
         var days: [String] = []
         var range = LedgerRange(under: kind.prefix)
         while let first = try await ledger.entries(in: range, limit: 1).first {
@@ -95,29 +93,28 @@ struct TenantSweep {
         return days
     }
 
-    private func forEachMessagePage(_ visit: ([String]) async throws -> Void) async throws(Problem)
-    {
+    private func forEachMessagePage(_ visit: ([String]) async throws -> Void) async throws {
         var range = LedgerRange(under: MessageKeys.log(of: tenant))
         while case let lines = try await ledger.entries(in: range, limit: Self.pageSize),
             let last = lines.last
         {
             let ids = lines.map { String(decoding: $0.value, as: UTF8.self) }
-            try await convertingErrors { try await visit(ids) }
+            try await visit(ids)
             range.after = last.key
         }
     }
 
     // MARK: Removing
 
-    private func clear(_ kind: LedgerKind, keys suffixes: [String]) async throws(Problem) {
+    private func clear(_ kind: LedgerKind, keys suffixes: [String]) async throws {
         for page in suffixes.slices(ofAtMost: Self.pageSize) {
             let keys = page.map { kind.key($0) }
-            let found = try await convertingErrors { try await store.ledger(keys: keys) }
+            let found = try await store.ledger(keys: keys)
             try await remove(found.keys.sorted(), of: kind)
         }
     }
 
-    private func clear(_ kind: LedgerKind, under rest: String) async throws(Problem) {
+    private func clear(_ kind: LedgerKind, under rest: String) async throws {
         let range = LedgerRange(under: kind.key(rest))
         while case let entries = try await ledger.entries(in: range, limit: Self.pageSize),
             !entries.isEmpty
@@ -126,7 +123,7 @@ struct TenantSweep {
         }
     }
 
-    private func remove(_ keys: [String], of kind: LedgerKind) async throws(Problem) {
+    private func remove(_ keys: [String], of kind: LedgerKind) async throws {
         for page in keys.slices(ofAtMost: Self.pageSize) {
             try await commit(page.map { .remove($0) }, of: kind)
         }
@@ -136,7 +133,7 @@ struct TenantSweep {
     ///
     /// If the notifier caches entries of `kind`, the commit also removes the tenant from the
     /// notifier's record and makes it reload, even if `writes` is empty.
-    private func commit(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
+    private func commit(_ writes: [LedgerWrite], of kind: LedgerKind) async throws {
         try await Ledger.retrying {
             let found = try await ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }

@@ -20,7 +20,7 @@ package struct TokenService: OperationService {
     package func create(
         _ scope: TokenScope,
         as caller: Caller
-    ) async throws(Problem) -> (token: AccessToken, record: ObjectRecord) {
+    ) async throws -> (token: AccessToken, record: ObjectRecord) {
         try caller.require(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
         if let limit = caller.expires, let end = scope.expires, end > limit {
             throw Problems.people.tokenOutlastsYours(limit)
@@ -39,7 +39,7 @@ package struct TokenService: OperationService {
     package func list(
         of tenant: String? = nil,
         as caller: Caller
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         try caller.require(.manageTokens)
         try await editor.catchUp()
         var found: [ObjectRecord] = []
@@ -59,7 +59,7 @@ package struct TokenService: OperationService {
         _ policy: UserTokens,
         as caller: Caller,
         where isSelected: (TokenScope) -> Bool = { _ in true }
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         let tokens = try await list(as: caller).filter { record in
             guard let scope = TokenScope(record), isSelected(scope) else { return false }
             return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
@@ -77,7 +77,7 @@ package struct TokenService: OperationService {
         _ id: String,
         of tenant: String? = nil,
         as caller: Caller
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
         let known = try await list(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             if let named = known.first(where: { TokenScope($0)?.name == id }) {

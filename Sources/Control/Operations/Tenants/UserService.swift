@@ -35,8 +35,7 @@ package struct UserService: OperationService {
     var tokenService: TokenService { TokenService(editor: editor) }
 
     /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
-    package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
-    {
+    package func users(of tenant: String? = nil, as caller: Caller) async throws -> [User] {
         try caller.require(.manageUsers)
         let users = try await accounts.users().filter(caller.canSee).map(caller.view)
         guard let tenant else { return users }
@@ -47,7 +46,7 @@ package struct UserService: OperationService {
     package func user(
         _ name: String,
         as caller: Caller
-    ) async throws(Problem) -> (user: User, sessions: [API.SessionView]) {
+    ) async throws -> (user: User, sessions: [API.SessionView]) {
         try caller.require(.manageUsers)
         let state = try await accounts.state(of: .user(name))
         let user = try caller.visible(state.user, name)
@@ -58,7 +57,7 @@ package struct UserService: OperationService {
     package func add(
         _ request: NewUserRequest,
         as caller: Caller
-    ) async throws(Problem) -> (user: User, code: LoginSecret) {
+    ) async throws -> (user: User, code: LoginSecret) {
         try caller.require(.manageUsers)
         let blank = try User(name: request.name)
         var fields = request.fields
@@ -85,8 +84,8 @@ package struct UserService: OperationService {
         _ patch: UserChangeRequest,
         tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
-    ) async throws(Problem) -> ChangedUser {
-        func tokens(beyond user: User) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> ChangedUser {
+        func tokens(beyond user: User) async throws -> [ObjectRecord] {
             try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
                 user.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
             }
@@ -108,7 +107,7 @@ package struct UserService: OperationService {
         _ patch: UserChangeRequest,
         to user: User,
         _ caller: Caller
-    ) throws(Problem) -> User {
+    ) throws -> User {
         if case .some(.some) = patch.app {
             try editor.requireSupport(
                 for: .personalAccess,
@@ -126,7 +125,7 @@ package struct UserService: OperationService {
         _ patch: UserChangeRequest,
         to name: String,
         _ caller: Caller
-    ) async throws(Problem) -> (former: User, present: User, answer: ChangedUser) {
+    ) async throws -> (former: User, present: User, answer: ChangedUser) {
         let onlyRole = patch.changesOnlyRole
         return try await change(name, "user.update", isRoleOnly: onlyRole, caller) { user, state in
             let changed = try applying(patch, to: user, caller)
@@ -149,7 +148,7 @@ package struct UserService: OperationService {
     }
 
     /// Updates the caller's own profile.
-    package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws(Problem) {
+    package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws {
         try await accounts.change(.user(caller.name), "user.update", by: caller.source) { state in
             guard let user = state.user else { throw Problem.noUser(caller.name) }
             state.user = try patch.applied(to: user, zones: editor.zones)
@@ -163,7 +162,7 @@ package struct UserService: OperationService {
         _ name: String,
         tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         var revoked: [ObjectRecord] = []
         if tokenPolicy == .revoked {
             // Revoke first, so that the request can be repeated if this master dies between the
@@ -182,15 +181,14 @@ package struct UserService: OperationService {
     }
 
     /// The code of a new link, by which a user signs in once and chooses a password.
-    package func link(forUser name: String, as caller: Caller) async throws(Problem) -> LoginSecret
-    {
+    package func link(forUser name: String, as caller: Caller) async throws -> LoginSecret {
         try await change(name, "user.link", caller) { _, state in
             try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
         }
     }
 
     /// Ends all sessions and personal tokens of a user, and their link.
-    package func signOut(user name: String, as caller: Caller) async throws(Problem) {
+    package func signOut(user name: String, as caller: Caller) async throws {
         try await change(name, "session.delete", caller) { _, state in
             state.login.end()
             state.login.link = nil
@@ -206,7 +204,7 @@ package struct UserService: OperationService {
         isRoleOnly: Bool = false,
         _ caller: Caller,
         _ edit: (User, inout Accounts.State) throws -> Answer
-    ) async throws(Problem) -> Answer {
+    ) async throws -> Answer {
         try caller.require(.manageUsers)
         let log = isRoleOnly ? caller.tenant : nil
         return try await accounts.change(.user(name), action, by: caller.source, in: log) { state in
@@ -225,7 +223,7 @@ extension Caller {
     fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
 
     /// Returns `user`, or throws "not found" if it is `nil` or hidden from this caller.
-    fileprivate func visible(_ user: User?, _ name: String) throws(Problem) -> User {
+    fileprivate func visible(_ user: User?, _ name: String) throws -> User {
         guard let user, canSee(user) else { throw .noUser(name) }
         return user
     }
@@ -235,7 +233,7 @@ extension Caller {
     }
 
     /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
-    fileprivate func requireCanManage(_ user: User) throws(Problem) {
+    fileprivate func requireCanManage(_ user: User) throws {
         guard !canManage(user) else { return }
         throw Problems.people.userBeyondTenant(user.name, tenant)
     }

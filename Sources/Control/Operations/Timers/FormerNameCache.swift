@@ -18,24 +18,22 @@ final class FormerNameCache: Sendable {
     private let reads = Mutex<[String: Read]>([:])
 
     /// The present key of the job that its app's code has renamed from `key`; otherwise `key`.
-    func presentKey(of key: ObjectKey, _ editor: Editor) async throws(Problem) -> ObjectKey {
+    func presentKey(of key: ObjectKey, _ editor: Editor) async throws -> ObjectKey {
         let replica = editor.replica
-        return try await convertingErrors {
-            guard try await replica.record(key) == nil else { return key }
-            // An invented tenant gets neither a read nor an entry.
-            let any = try await replica.records(
-                kind: .job,
-                tenant: key.tenant,
-                after: nil,
-                limit: 1
-            )
-            guard !any.isEmpty else { return key }
-            let revision = await replica.position().revision
-            let renames = try await read(key.tenant, at: revision, editor).task.value
-            return try await Editor.job(formerly: key, among: renames) {
-                try await replica.record($0)
-            }?.key ?? key
-        }
+        guard try await replica.record(key) == nil else { return key }
+        // An invented tenant gets neither a read nor an entry.
+        let any = try await replica.records(
+            kind: .job,
+            tenant: key.tenant,
+            after: nil,
+            limit: 1
+        )
+        guard !any.isEmpty else { return key }
+        let revision = await replica.position().revision
+        let renames = try await read(key.tenant, at: revision, editor).task.value
+        return try await Editor.job(formerly: key, among: renames) {
+            try await replica.record($0)
+        }?.key ?? key
     }
 
     /// Returns the tenant's cached read, which may be in progress, or starts one if it is outdated.

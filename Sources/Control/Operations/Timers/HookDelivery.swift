@@ -66,7 +66,7 @@ package struct HookDelivery: Sendable {
     }
 
     /// Throws unless one of `secrets` authenticates the request and any timestamp is recent.
-    func verify(by hook: HookSpec, secrets: [String], at now: Instant) throws(Problem) {
+    func verify(by hook: HookSpec, secrets: [String], at now: Instant) throws {
         var verifier = HookVerifier(hook, secrets: secrets, headers: headers)
         verifier.read(body)
         try verifier.verify(at: now)
@@ -91,7 +91,7 @@ package struct HookDelivery: Sendable {
         let document = readsBody ? JSON.parseLeniently(json) : Value.null
         let key = key(by: hook, document ?? .null, hasOldMembers: hasOldMembers)
         if let reason = failedCondition(of: hook, document) { return .ignored(reason) }
-        do throws(Problem) {
+        do {
             guard let document else { throw problems.hookBodyNotJSON() }
             var data = TimerData(parameters: try parameters(by: hook, of: spec, document))
             if hook.passesBody, spec.takesPayload {
@@ -179,12 +179,12 @@ package struct HookDelivery: Sendable {
         by hook: HookSpec,
         of spec: JobSpec,
         _ document: Value
-    ) throws(Problem) -> [String: String] {
+    ) throws -> [String: String] {
         let problems = Problems.timers
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
         let missing = spec.flow.missingParameters(in: given).compactMap { hook.parameters[$0] }
         if let part = missing.min() { throw problems.hookValueMissing(part.text) }
-        do throws(Problem) {
+        do {
             _ = try spec.inputs(ofParameters: .object(given.mapValues(Value.string)))
         } catch {
             // Only the field errors, which go to the sender alone, may quote a value.

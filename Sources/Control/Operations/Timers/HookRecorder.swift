@@ -69,11 +69,11 @@ package actor HookRecorder {
     }
 
     /// Saves the job's queued entries after any write in progress, and waits up to `timeout`.
-    private func flush(_ job: UID) async throws(Problem) {
+    private func flush(_ job: UID) async throws {
         let failure = await RejectionService.failure(within: Self.timeout) { [self] in
             try await writes.submit((), taking: CommitShare(0), for: job) { callers in
                 var result = Result<Void, Problem>.success(())
-                do throws(Problem) { try await self.write(job) } catch { result = .failure(error) }
+                do { try await self.write(job) } catch { result = .failure(error) }
                 return callers.map { result }
             }.get()
         }
@@ -81,14 +81,14 @@ package actor HookRecorder {
     }
 
     /// Resends the job's unconfirmed batch, if any, and then sends the entries queued since.
-    private func write(_ job: UID) async throws(Problem) {
+    private func write(_ job: UID) async throws {
         try await sendBatch(of: job)
         queues[job]?.pending.prepareBatch(by: writer)
         try await sendBatch(of: job)
         if queues[job]?.pending.isEmpty == true { queues[job] = nil }
     }
 
-    private func sendBatch(of job: UID) async throws(Problem) {
+    private func sendBatch(of job: UID) async throws {
         guard let queue = queues[job], let batch = queue.pending.sent else { return }
         if try await save(batch, of: job, in: queue.part) > 1 {
             part = .random(in: 0..<Self.partCount)
@@ -98,7 +98,7 @@ package actor HookRecorder {
     }
 
     /// Adds `batch` to `part` unless that has it already; returns the number of attempts.
-    nonisolated func save(_ batch: Batch, of job: UID, in part: Int) async throws(Problem) -> Int {
+    nonisolated func save(_ batch: Batch, of job: UID, in part: Int) async throws -> Int {
         let key = LedgerKind.deliveryCounts.key("\(job)/\(part)")
         let added = batch.counts
         let lists = added.entries.map { result, entries in
@@ -129,7 +129,7 @@ package actor HookRecorder {
     }
 
     /// Reads the log of `job`.
-    package nonisolated func log(of job: UID) async throws(Problem) -> HookLog {
+    package nonisolated func log(of job: UID) async throws -> HookLog {
         var log = HookLog()
         for part in try await ledger.values(under: LedgerKind.deliveryCounts.key("\(job)/")) {
             log.counts = log.counts.adding(stored: part.value)
@@ -144,7 +144,7 @@ package actor HookRecorder {
     /// Reads the counts of the jobs of `tenant`, or of all tenants if it is `nil`.
     package nonisolated func counts(
         in tenant: String?
-    ) async throws(Problem) -> [ObjectKey: [DeliveryResult: Int]] {
+    ) async throws -> [ObjectKey: [DeliveryResult: Int]] {
         var found: [ObjectKey: [DeliveryResult: Int]] = [:]
         for (job, counts) in try await allCounts() {
             guard let key = try await name(of: job), tenant.isNil(or: key.tenant) else {
@@ -156,7 +156,7 @@ package actor HookRecorder {
     }
 
     /// Deletes the logs of deleted jobs.
-    package nonisolated func prune() async throws(Problem) {
+    package nonisolated func prune() async throws {
         let jobs = try await allCounts().keys
         guard !jobs.isEmpty else { return }
         try await editor.catchUp()
@@ -170,7 +170,7 @@ package actor HookRecorder {
         }
     }
 
-    private nonisolated func allCounts() async throws(Problem) -> [UID: [DeliveryResult: Int]] {
+    private nonisolated func allCounts() async throws -> [UID: [DeliveryResult: Int]] {
         try await ledger.values(under: LedgerKind.deliveryCounts.prefix).reduce(into: [:]) {
             all,
             part in
@@ -179,7 +179,7 @@ package actor HookRecorder {
         }
     }
 
-    private nonisolated func name(of job: UID) async throws(Problem) -> ObjectKey? {
+    private nonisolated func name(of job: UID) async throws -> ObjectKey? {
         try await editor.replica.object(uid: job).flatMap { $0.isDeleted ? nil : $0.key }
     }
 

@@ -57,7 +57,7 @@ struct HookVerifier: Sendable {
     }
 
     /// Throws unless one of the secrets authenticates the request and any timestamp is recent.
-    func verify(at now: Instant) throws(Problem) {
+    func verify(at now: Instant) throws {
         let expected: [String] =
             switch hook.scheme {
             case .github: codes.map { "sha256=" + $0.code.hexadecimal }

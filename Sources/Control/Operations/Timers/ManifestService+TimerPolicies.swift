@@ -16,7 +16,7 @@ extension ManifestService {
         in steps: inout [ManifestStep],
         of manifests: [Value],
         tenant: String
-    ) async throws(Problem) {
+    ) async throws {
         for (index, manifest) in zip(steps.indices, manifests)
         where steps[index].edit?.key.kind == .policy {
             let policy = PolicySpec(lenient: manifest["spec"] ?? .null)

@@ -30,10 +30,10 @@ package struct PayloadForms: OperationService {
     /// Records the cluster's default form, unless a member has done so.
     ///
     /// Call it before writing or pruning a ``NodeProfile``, which is the only trace of 0.4.0.
-    package func recordDefault() async throws(Problem) { _ = try await defaultForm() }
+    package func recordDefault() async throws { _ = try await defaultForm() }
 
     /// The default form as an entry for a backup, if no member could record it yet.
-    func unrecordedDefault() async throws(Problem) -> [LedgerEntry] {
+    func unrecordedDefault() async throws -> [LedgerEntry] {
         guard try await ledger.bytes(Self.defaultKey) == nil else { return [] }
         let value = Self.value(of: try await inferredDefault())
         return [LedgerEntry(key: Self.defaultKey, value: JSON.bytes(value))]
@@ -42,7 +42,7 @@ package struct PayloadForms: OperationService {
     /// Makes `compact` the default if the backup that is being restored is from before 0.4.0.
     ///
     /// Later backups bring their own default, or have none and keep this cluster's.
-    func adoptDefault(ofBackupFrom release: String?) async throws(Problem) {
+    func adoptDefault(ofBackupFrom release: String?) async throws {
         guard let release = release.flatMap(Release.init),
             release < ClusterFeature.exactPayloads.since
         else { return }
@@ -50,7 +50,7 @@ package struct PayloadForms: OperationService {
     }
 
     /// The form in which `job` gets the payloads of the timers that are set now.
-    func form(of job: UID) async throws(Problem) -> PayloadForm {
+    func form(of job: UID) async throws -> PayloadForm {
         guard try await defaultForm() == .compact else { return .exact }
         return try await ledger.value(Self.key(of: job)) == nil ? .compact : .exact
     }
@@ -62,7 +62,7 @@ package struct PayloadForms: OperationService {
         forSaving spec: JobSpec,
         over present: ObjectRecord?,
         isRestored: Bool = false
-    ) async throws(Problem) -> [Reason] {
+    ) async throws -> [Reason] {
         guard spec.timers != nil else { return [] }
         let wasCompact: Bool
         if let present, let old = present.jobSpec {
@@ -79,7 +79,7 @@ package struct PayloadForms: OperationService {
     func writes(
         for steps: [Editor.Replacement],
         by caller: Caller
-    ) async throws(Problem) -> [LedgerWrite] {
+    ) async throws -> [LedgerWrite] {
         let writes = steps.compactMap { edit, former -> LedgerWrite? in
             let key = Self.key(of: former?.uid ?? edit.uid)
             let old = former?.jobSpec.flatMap { $0.timers == nil ? nil : $0 }
@@ -94,7 +94,7 @@ package struct PayloadForms: OperationService {
         return writes
     }
 
-    private func defaultForm() async throws(Problem) -> PayloadForm {
+    private func defaultForm() async throws -> PayloadForm {
         try await Ledger.retrying {
             if let stored = try await ledger.bytes(Self.defaultKey) {
                 let form = editor.store.decoded(stored, at: Self.defaultKey) { bytes in
@@ -113,7 +113,7 @@ package struct PayloadForms: OperationService {
     }
 
     /// Returns `compact` if the store has jobs, and only nodes before 0.4.0 have run on it.
-    private func inferredDefault() async throws(Problem) -> PayloadForm {
+    private func inferredDefault() async throws -> PayloadForm {
         let profiles = LedgerRange(under: LedgerKind.nodeProfile.prefix)
         // The first node of every release becomes the notifier.
         guard try await ledger.entries(in: profiles, limit: 1).isEmpty,
@@ -121,9 +121,7 @@ package struct PayloadForms: OperationService {
         else { return .exact }
         var last: ObjectKey?
         repeat {
-            let page = try await withStore {
-                try await $0.snapshot(after: last, limit: Self.objectsAtOnce).records
-            }
+            let page = try await store.snapshot(after: last, limit: Self.objectsAtOnce).records
             if page.contains(where: { $0.key.kind == .job }) { return .compact }
             last = page.last?.key
         } while last != nil

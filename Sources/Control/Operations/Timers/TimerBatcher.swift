@@ -41,7 +41,7 @@ final class TimerBatcher: OperationService {
     }
 
     /// Decodes the job in `record`, caching the result for all callers.
-    func job(of record: ObjectRecord) throws(Problem) -> Job {
+    func job(of record: ObjectRecord) throws -> Job {
         if let known = jobs.withLock({ $0[record.digest] }) { return known }
         let job = try Editor.decode(record)
         jobs.withLock { jobs in
@@ -52,7 +52,7 @@ final class TimerBatcher: OperationService {
     }
 
     /// The form in which the job in `record` gets payloads; it is read once for each revision.
-    func payloadForm(of record: ObjectRecord) async throws(Problem) -> PayloadForm {
+    func payloadForm(of record: ObjectRecord) async throws -> PayloadForm {
         if let known = forms.withLock({ $0[record.uid] }), known.revision == record.revision {
             return known.form
         }
@@ -82,7 +82,7 @@ final class TimerBatcher: OperationService {
         _ changes: [TimerChange],
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerResponse] {
+    ) async throws -> [TimerResponse] {
         try await space.requireRoom(for: changes, of: job)
         let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else {
@@ -140,7 +140,7 @@ final class TimerBatcher: OperationService {
     }
 
     /// The remaining timer quota of `tenant`; other members' additions show up a second later.
-    private func capacity(of tenant: String) async throws(Problem) -> Int? {
+    private func capacity(of tenant: String) async throws -> Int? {
         let now = SystemClock.monotonic
         if let known = capacities.withLock({ $0[tenant] }), now < known.until { return known.count }
         var count: Int?

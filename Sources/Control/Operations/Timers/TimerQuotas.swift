@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension LeaseStore {
     /// The tenant's `timers` quota, or else the store's limit; `nil` means unlimited.
-    func timerQuota(of tenant: String) async throws(Problem) -> Int? {
+    func timerQuota(of tenant: String) async throws -> Int? {
         try await Ledger(self).tenant(tenant).spec.quotas[.timers] ?? timerLimit
     }
 
@@ -19,12 +19,12 @@ extension LeaseStore {
     package func fullTimerQuotas(
         in summary: TimerSummary,
         of tenant: String? = nil
-    ) async throws(Problem) -> [UID: Int] {
+    ) async throws -> [UID: Int] {
         var full: [UID: Int] = [:]
         let byTenant = Dictionary(grouping: summary.jobs, by: \.value.name?.tenant)
         for case (let name?, let jobs) in byTenant where tenant.isNil(or: name) {
             let totals = jobs.map { ($1.total, $0) }
-            do throws(Problem) {
+            do {
                 guard let quota = try await timerQuota(of: name),
                     totals.reduce(0, { $0 + $1.0 }) >= quota, let (_, job) = totals.max(by: <)
                 else { continue }

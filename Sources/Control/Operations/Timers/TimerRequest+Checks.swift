@@ -33,7 +33,7 @@ extension TimerRequest {
         return ifValid { try setting(in: context, requestToken: 0) } != nil
     }
 
-    fileprivate func time(at now: Instant) throws(Problem) -> TimerSetting.Time {
+    fileprivate func time(at now: Instant) throws -> TimerSetting.Time {
         switch (at, delay) {
         case (let instant?, nil) where now.duration(to: instant) <= Self.maximumDelay:
             // Clamp to 1970: earlier times are equally overdue, and some would not fit in a backup.
@@ -46,7 +46,7 @@ extension TimerRequest {
     }
 
     /// Validates the request against its job and converts it; errors point into the request.
-    func setting(in context: TimerContext, requestToken: UInt64) throws(Problem) -> TimerSetting {
+    func setting(in context: TimerContext, requestToken: UInt64) throws -> TimerSetting {
         let spec = context.spec
         var setting = TimerSetting(try time(at: context.now), requestToken: requestToken)
         setting.keep = spec.timers?.keep
@@ -66,7 +66,7 @@ extension TimerRequest {
             }
             setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
         }
-        setting.data.group = try group.map { name throws(Problem) in try spec.group(named: name) }
+        setting.data.group = try group.map { name in try spec.group(named: name) }
         let inputs = try spec.inputs(ofParameters: parameters)
         setting.data.parameters = inputs.under(InputName.parameterPrefix)
         // Release 0.3.0 did not count blanks and escapes, and its Python library sends both.
@@ -95,7 +95,7 @@ extension TimerItem {
         in context: TimerContext,
         requestToken: UInt64,
         isKeyed: Bool
-    ) throws(Problem) -> TimerChange {
+    ) throws -> TimerChange {
         // A repeated request has the same token, and so gets the same key.
         let chosen = operation.known == .set ? String(requestToken, radix: 36) : ""
         let key = try TimerKey(given: key ?? chosen)
@@ -132,7 +132,7 @@ extension TimerItem {
 }
 
 extension JobSpec {
-    fileprivate func group(named name: String) throws(Problem) -> TimerKey {
+    fileprivate func group(named name: String) throws -> TimerKey {
         guard timers?.groupLimit != nil else {
             throw .field("group", Reasons.jobs.groupNeedsLimit())
         }
@@ -144,7 +144,7 @@ extension JobSpec {
 }
 
 extension TimerKey {
-    init(given text: String) throws(Problem) {
+    init(given text: String) throws {
         guard let key = Self(checking: text) else {
             throw .field("key", Problems.timers.timerKeyInvalid(Self.byteLimit))
         }

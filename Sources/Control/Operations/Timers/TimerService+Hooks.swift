@@ -50,11 +50,11 @@ extension TimerService {
     package func deliver(
         _ delivery: HookDelivery,
         to address: ObjectKey
-    ) async throws(Problem) -> HookView {
+    ) async throws -> HookView {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
         var progress: Progress?
         let timer: TimerRecord?
-        do throws(Problem) {
+        do {
             timer = try await commit(delivery, to: name, &progress)
         } catch {
             if let progress {
@@ -114,7 +114,7 @@ extension TimerService {
         to name: ObjectKey,
         mayBeRepeat: Bool = false,
         _ progress: inout Progress?
-    ) async throws(Problem) -> TimerRecord? {
+    ) async throws -> TimerRecord? {
         let response = try await changeTimers(of: name) { spec, job in
             guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
             progress = Progress(job: job.uid)
@@ -148,14 +148,14 @@ extension TimerService {
         _ delivery: HookDelivery,
         by hook: HookSpec,
         in tenant: String
-    ) async throws(Problem) {
+    ) async throws {
         let secrets = try await secrets(of: hook, in: tenant)
-        do throws(Problem) {
+        do {
             try delivery.verify(by: hook, secrets: secrets.compactMap(\.self), at: clock.now)
         } catch { throw secrets[0] == nil ? Problems.timers.hookSecretMissing() : error }
     }
 
-    private func secrets(of hook: HookSpec, in tenant: String) async throws(Problem) -> [String?] {
+    private func secrets(of hook: HookSpec, in tenant: String) async throws -> [String?] {
         var secrets: [String?] = []
         for name in hook.secretNames { secrets.append(try await editor.secret(name, of: tenant)) }
         return secrets
@@ -178,8 +178,8 @@ extension TimerService {
     package func beginOversized(
         _ head: HookDelivery,
         to address: ObjectKey
-    ) async throws(Problem) -> OversizedDelivery? {
-        try await beginOversized(head, to: address) { hook throws(Problem) in
+    ) async throws -> OversizedDelivery? {
+        try await beginOversized(head, to: address) { hook in
             try await secrets(of: hook, in: address.tenant)
         }
     }
@@ -188,15 +188,15 @@ extension TimerService {
     func beginOversized(
         _ head: HookDelivery,
         to address: ObjectKey,
-        readSecrets: (HookSpec) async throws(Problem) -> [String?]
-    ) async throws(Problem) -> OversizedDelivery? {
+        readSecrets: (HookSpec) async throws -> [String?]
+    ) async throws -> OversizedDelivery? {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
         guard let record = try await editor.replica.object(name), !record.isDeleted,
             let hook = try timerBatcher.job(of: record).spec.hook
         else { return nil }
         var delivery = OversizedDelivery(job: record.uid, name: name, arrival: clock.now)
         var secrets: [String] = []
-        do throws(Problem) {
+        do {
             secrets = try await readSecrets(hook).compactMap(\.self)
         } catch { delivery.failure = error }
         let verifier = HookVerifier(
@@ -238,7 +238,7 @@ extension TimerService {
         of job: ObjectKey,
         as caller: Caller,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerResponse] {
+    ) async throws -> [TimerResponse] {
         var responses = responses
         let refused = responses.indices.filter {
             responses[$0].result == .refused && responses[$0].timer?.refusal?.successor == nil
@@ -249,7 +249,7 @@ extension TimerService {
             // Responses have no bodies.
             var kept: [TimerRecord?] = []
             for found in indices.compactMap({ responses[$0].timer }) {
-                let timer = try await withStore { try await $0.timer(found.id) }
+                let timer = try await store.timer(found.id)
                 kept.append(timer?.state == found.state ? timer : nil)
             }
             let resolved = try await changeTimers(of: job, as: caller, posting: unposted) {

@@ -54,7 +54,7 @@ extension TimerService {
     ) async -> [Int: OutboxRow.Result] {
         var results: [Int: OutboxRow.Result] = [:]
         var sent: [Int]?
-        do throws(Problem) {
+        do {
             let responses = try await changeTimers(of: caller.job(job), as: caller) {
                 spec,
                 record in
@@ -94,7 +94,7 @@ extension TimerService {
         of rows: [OutboxRow],
         for job: ObjectRecord,
         in context: TimerContext
-    ) async throws(Problem) -> [Int: OutboxRow.Result] {
+    ) async throws -> [Int: OutboxRow.Result] {
         // The margin allows for the clocks of other hosts.
         let limit = context.now - (context.spec.timers?.keep ?? .zero) + TimerSpec.shortestKeep / 2
         var results: [Int: OutboxRow.Result] = [:]
@@ -102,7 +102,7 @@ extension TimerService {
             let row = rows[index]
             guard let sent = row[.sent], Instant(iso8601: sent).map({ $0 <= limit }) != false
             else { continue }
-            let timer = try await withStore { try await $0.timer(TimerID(row.key, of: job.uid)) }
+            let timer = try await store.timer(TimerID(row.key, of: job.uid))
             results[index] =
                 timer?.remembers(row.requestToken) == true
                 ? .applied(note: nil) : OutboxRow.Result(Problems.timers.outboxRowInDoubt(sent))
@@ -128,7 +128,7 @@ extension TimerService {
                 if case .refused = result { room[key] = 0 }
                 continue
             }
-            do throws(Problem) {
+            do {
                 changes.append((index, try rows[index].change(in: context)))
                 room[key, default: rowsPerKey] -= 1
             } catch {
@@ -145,7 +145,7 @@ extension OutboxRow {
     fileprivate var key: TimerKey { TimerKey(self[.key] ?? self[.uid] ?? "") }
     fileprivate var requestToken: UInt64 { Hashing.digest(Array((self[.uid] ?? "").utf8)).low }
 
-    fileprivate func change(in context: TimerContext) throws(Problem) -> TimerChange {
+    fileprivate func change(in context: TimerContext) throws -> TimerChange {
         let uid = try required(.uid, "a text that no other row ever has") { $0.isEmpty ? nil : $0 }
         let operation = try required(.operation, "set, replace or cancel", Operation.init)
         let keyForm = "1 to \(TimerKey.byteLimit) bytes without control characters"
@@ -189,7 +189,7 @@ extension OutboxRow {
         _ column: Column,
         _ expected: String,
         _ parse: (String) -> Content?
-    ) throws(Problem) -> Content? {
+    ) throws -> Content? {
         self[column] == nil ? nil : try required(column, expected, parse)
     }
 
@@ -197,7 +197,7 @@ extension OutboxRow {
         _ column: Column,
         _ expected: String,
         _ parse: (String) -> Content?
-    ) throws(Problem) -> Content {
+    ) throws -> Content {
         if let content = self[column].flatMap(parse) { return content }
         throw Problems.timers.outboxColumnInvalid(column.rawValue, expected)
     }

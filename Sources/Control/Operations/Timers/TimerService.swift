@@ -34,7 +34,7 @@ package struct TimerService: OperationService {
         requestToken: UInt64? = nil,
         link: TraceContext? = nil,
         builds: AppBuilds = AppBuilds()
-    ) async throws(Problem) -> [TimerResponse] {
+    ) async throws -> [TimerResponse] {
         if caller.role != .worker { try caller.require(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
@@ -69,7 +69,7 @@ package struct TimerService: OperationService {
             }
             changes = try items.enumerated().map { index, item in
                 let own = firstToken &+ UInt64(index)
-                do throws(Problem) {
+                do {
                     return try item.change(
                         in: context,
                         requestToken: own,
@@ -91,7 +91,7 @@ package struct TimerService: OperationService {
     /// The UID of the job `name`, for accessing its timers.
     ///
     /// - Throws: If the job does not exist, or is outside the scope of the caller's app token.
-    package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
+    package func jobOfTimers(_ name: String, as caller: Caller) async throws -> UID {
         try await accessibleJob(caller.job(name), as: caller).uid
     }
 
@@ -102,9 +102,9 @@ package struct TimerService: OperationService {
         _ key: String,
         of name: String,
         as caller: Caller
-    ) async throws(Problem) -> TimerRecord {
+    ) async throws -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
-        let timer = try await withStore { try await $0.timer(id) }
+        let timer = try await store.timer(id)
         guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
         return timer
     }
@@ -114,11 +114,11 @@ package struct TimerService: OperationService {
         aheadOf timer: TimerRecord,
         of name: String,
         as caller: Caller
-    ) async throws(Problem) -> TimerRecord? {
+    ) async throws -> TimerRecord? {
         guard timer.state == .waiting, let group = timer.groupEntry?.group else { return nil }
         let job = try timerBatcher.job(of: await accessibleJob(caller.job(name), as: caller))
         let limit = job.spec.timers?.groupLimit ?? TimerPage.countLimit
-        let first = try await withStore { try await $0.timers(.group(group, limit: limit + 1)) }
+        let first = try await store.timers(.group(group, limit: limit + 1))
         let ahead = first.prefix { $0.id != timer.id }
         return ahead.count >= limit ? ahead.first : ahead.first { $0.state == .waiting }
     }
@@ -132,11 +132,11 @@ package struct TimerService: OperationService {
         after start: TimerPosition?,
         expecting count: Int,
         accept: (TimerRecord) -> Bool
-    ) async throws(Problem) {
+    ) async throws {
         // One more than expected shows whether the list goes on.
         let pageSize = min(max(count, 0), TimerPage.countLimit - 1) + 1
         let first = TimerQuery.page(job, state, after: start, limit: pageSize)
-        try await withStore { try await $0.scanTimers(from: first, while: accept) }
+        try await store.scanTimers(from: first, while: accept)
     }
 
     /// Commits `changes`, computed from the job version that is current at the commit.
@@ -148,17 +148,17 @@ package struct TimerService: OperationService {
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
         _ changes: (JobSpec, ObjectRecord) async throws -> [TimerChange]
-    ) async throws(Problem) -> [TimerResponse] {
+    ) async throws -> [TimerResponse] {
         var responses: [TimerResponse] = []
         for attempt in 0..<4 {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord
             let wanted: [TimerChange]
-            do throws(Problem) {
+            do {
                 record = try await accessibleJob(key, as: caller, fromReplica: attempt == 0)
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
-                let all = try await convertingErrors { try await changes(spec, record) }
+                let all = try await changes(spec, record)
                 wanted = Array(all.dropFirst(responses.count))
                 guard try await editor.restoreProblem() == nil else {
                     throw Problems.timers.timersBeingRestored()
@@ -183,8 +183,8 @@ package struct TimerService: OperationService {
         _ key: ObjectKey,
         as caller: Caller?,
         fromReplica: Bool = false
-    ) async throws(Problem) -> ObjectRecord {
-        func read() async throws(Problem) -> ObjectRecord {
+    ) async throws -> ObjectRecord {
+        func read() async throws -> ObjectRecord {
             guard fromReplica else {
                 return try await editor.record(key, orRenamedBy: caller?.app)
             }
@@ -198,7 +198,7 @@ package struct TimerService: OperationService {
         if caller.role != .worker, AppScope(app: app).owns(key.name, nil) {
             return try await read()
         }
-        do throws(Problem) {
+        do {
             let record = try await read()
             // An outbox knows its app from its job's name, which has no capitals.
             let owner = try timerBatcher.job(of: record).spec.task.app

@@ -21,7 +21,7 @@ final class TimerSpace: Sendable {
     init(_ store: any LeaseStore) { self.store = store }
 
     /// Throws if the timers that `changes` set exceed the share of `job`.
-    func requireRoom(for changes: [TimerChange], of job: ObjectRecord) async throws(Problem) {
+    func requireRoom(for changes: [TimerChange], of job: ObjectRecord) async throws {
         guard let spare = store.spareBytes, spare < Self.ample else { return }
         let new = changes.filter { if case .set = $0.request { true } else { false } }
         guard !new.isEmpty else { return }
@@ -34,11 +34,11 @@ final class TimerSpace: Sendable {
         throw Problems.timers.storeShareUsed(job.key.name, held.own)
     }
 
-    private func held() async throws(Problem) -> Occupancy {
+    private func held() async throws -> Occupancy {
         let now = SystemClock.monotonic
         if let known = counts.withLock(\.self), now < known.until { return known.held }
         var held = Occupancy()
-        for (uid, job) in try await convertingErrors({ try await store.timerSummary() }).jobs {
+        for (uid, job) in try await store.timerSummary().jobs {
             held.add(job.total, for: Occupancy.Holder(uid, of: job.name?.tenant ?? ""))
         }
         counts.withLock { $0 = (held, now + Self.countLifetime) }

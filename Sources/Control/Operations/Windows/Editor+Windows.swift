@@ -8,7 +8,7 @@ internal import Vocabulary
 
 extension Editor {
     /// The windows of `tenant` that are not over, earliest first.
-    func windows(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
+    func windows(in tenant: String) async throws -> [MaintenanceWindow] {
         try await ledger.values(under: MaintenanceWindow.prefix(of: tenant))
             .map { MaintenanceWindow(lenient: $0.value) }
             .filter { $0.state(at: clock.now) != .over }
@@ -16,7 +16,7 @@ extension Editor {
     }
 
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
-    func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
+    func requirePlannable(_ start: Instant, for subject: String) throws {
         guard start <= clock.now + .seconds(366 * 86_400) else {
             throw .field("from", Problems.starts.plannedTooFar(start))
         }
@@ -24,7 +24,7 @@ extension Editor {
     }
 
     /// Throws if `count` more silences would exceed the limit of `tenant`.
-    func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
+    func requireCapacity(forSilences count: Int, in tenant: String) async throws {
         let all = try await MessageLog(store).silences(at: clock.now)
         let present = all.count { $0.tenant == tenant }
         // This checks for room for one more, so count all new silences but the last as present.

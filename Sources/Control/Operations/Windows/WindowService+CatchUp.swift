@@ -14,16 +14,16 @@ extension WindowService {
     /// only what has never run, and always uses the same request id.
     ///
     /// - Complexity: One read of the store while no window has ended.
-    package func catchUpWindows() async throws(Problem) {
+    package func catchUpWindows() async throws {
         let stored = try await ledger.values(under: LedgerKind.window.prefix)
-        try await stored.attemptEach { entry throws(Problem) in
+        try await stored.attemptEach { entry in
             let window = MaintenanceWindow(lenient: entry.value)
             guard window.plan.until <= clock.now else { return }
             // A restore writes windows before their jobs.
             guard try await editor.unfinishedRestore() == nil else { return }
             let rest = window.plan.catchesUp ? try await catchUp(window) : nil
             guard rest != window else { return }
-            do throws(Problem) {
+            do {
                 let key = LedgerKind.window.key(entry.name)
                 try await ledger.replace(key, entry.value, by: rest?.encoded)
             } catch  where error == .concurrentChange {}
@@ -32,7 +32,7 @@ extension WindowService {
 
     /// The windows whose catch-up is stuck for a reason other than a pause or a busy chain, each
     /// with one job that is not caught up yet.
-    package func stuckCatchUps() async throws(Problem) -> [(
+    package func stuckCatchUps() async throws -> [(
         window: String, job: ObjectKey, obstacle: Reason?
     )] {
         try await ledger.values(under: LedgerKind.window.prefix).compactMap { _, stored in
@@ -71,7 +71,7 @@ extension WindowService {
     package func window(
         catchingUp scheduledTime: Instant,
         of job: ObjectRecord
-    ) async throws(Problem) -> String? {
+    ) async throws -> String? {
         for window in try await list(in: job.key.tenant)
         where window.plan.catchesUp && window.span.contains(scheduledTime)
             && window.pendingJobs?.contains(job.key.name) != false
@@ -85,7 +85,7 @@ extension WindowService {
     fileprivate func history(
         of job: ObjectRecord,
         in window: MaintenanceWindow
-    ) async throws(Problem) -> PauseHistory {
+    ) async throws -> PauseHistory {
         var history = PauseHistory()
         if job.updatedAt > window.span.lowerBound {
             try await editor.formerVersions(of: job.uid).forEach { history.add($0) }
@@ -95,7 +95,7 @@ extension WindowService {
     }
 
     /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.
-    private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
+    private func catchUp(_ window: MaintenanceWindow) async throws -> MaintenanceWindow? {
         let names =
             if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
         let all = Set(names)
@@ -105,7 +105,7 @@ extension WindowService {
         // Resume stopped chains first: in a serial chain, a backfill would overwrite their data.
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
-                do throws(Problem) {
+                do {
                     if let record = try await editor.current(window.caller.job(name)) {
                         let job = try Editor.decode(record)
                         guard job.spec.isFollower == wantsFollowers else { continue }
@@ -143,12 +143,12 @@ private struct JobCatchUp: OperationService {
     private var caller: Caller { window.caller }
 
     /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
-    private func requireWindow() async throws(Problem) {
+    private func requireWindow() async throws {
         if try await ledger.bytes(window.key) == nil { throw .concurrentChange }
     }
 
     /// Continues the chains that stopped at this downstream job because `window` had paused it.
-    func resumeInterruptedChains() async throws(Problem) {
+    func resumeInterruptedChains() async throws {
         let pauses = windows.pauses
         var overtaken: Instant?
         let history = try await windows.history(of: record, in: window)
@@ -157,7 +157,7 @@ private struct JobCatchUp: OperationService {
             for time in try await pauses.stoppedTimes(of: record, in: span, notIn: others) {
                 try await requireUnpaused()
                 try await requireWindow()
-                do throws(Problem) {
+                do {
                     _ = try await windows.runs.retryChain(from: name, at: time, as: caller)
                 } catch  where error.reason.code == ChainActionView.overtakenCode {
                     // This needs manual action, but a later scheduled time may still have its data.
@@ -177,7 +177,7 @@ private struct JobCatchUp: OperationService {
     }
 
     /// Throws while the job is paused, or a later job of its chain has a pause with an end time.
-    private func requireUnpaused() async throws(Problem) {
+    private func requireUnpaused() async throws {
         if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(name) }
         guard !job.links.followers.isEmpty else { return }
         for member in try await windows.backfills.chain(of: record)
@@ -187,7 +187,7 @@ private struct JobCatchUp: OperationService {
     }
 
     /// Whether all upstream jobs have finished the scheduled times that lie in the window.
-    private func isUpstreamDone(behind: Set<String>) async throws(Problem) -> Bool {
+    private func isUpstreamDone(behind: Set<String>) async throws -> Bool {
         guard !job.spec.flow.after.isEmpty else { return true }
         let graph = try await editor.graph(around: name, tenant: window.tenant)
         for upstream in graph.order where graph.followers(of: upstream).contains(name) {
@@ -198,22 +198,20 @@ private struct JobCatchUp: OperationService {
         return true
     }
 
-    private func hasWork(_ job: UID, dueBefore end: Instant) async throws(Problem) -> Bool {
-        try await convertingErrors {
-            let filter = RunFilter.matching(job: job, states: [.open], through: end)
-            // Read pending starts twice: meanwhile one can become a run, or a run queue a retry.
-            var keys = try await store.pendingStarts(of: job).map(\.key)
-            keys += try await store.runs(filter).map(\.key)
-            keys += try await store.pendingStarts(of: job).map(\.key)
-            return keys.contains { $0.scheduledTime < end }
-        }
+    private func hasWork(_ job: UID, dueBefore end: Instant) async throws -> Bool {
+        let filter = RunFilter.matching(job: job, states: [.open], through: end)
+        // Read pending starts twice: meanwhile one can become a run, or a run queue a retry.
+        var keys = try await store.pendingStarts(of: job).map(\.key)
+        keys += try await store.runs(filter).map(\.key)
+        keys += try await store.pendingStarts(of: job).map(\.key)
+        return keys.contains { $0.scheduledTime < end }
     }
 
     /// Backfills the times that `window` skipped for the job, and returns whether that is done.
     ///
     /// It starts nothing and returns `false` while an upstream job is still working on the window's
     /// times or is in `behind` (the jobs not yet caught up), or no node has recorded the skips yet.
-    func backfill(behind: Set<String>) async throws(Problem) -> Bool {
+    func backfill(behind: Set<String>) async throws -> Bool {
         let timeline = try await editor.timeline(of: record, job)
         let history = try await windows.history(of: record, in: window)
         let owed = history.spans(owedBy: window).compactMap(timeline.backfill)

@@ -12,7 +12,7 @@ extension WindowService {
         of starts: Int,
         _ job: ObjectRecord,
         _ caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         guard starts <= BackfillOptions.defaultLimit else {
             throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }
@@ -27,7 +27,7 @@ extension WindowService {
         onChainOf record: ObjectRecord,
         _ job: Job,
         _ caller: Caller
-    ) async throws(Problem) -> [Reason] {
+    ) async throws -> [Reason] {
         let name = record.key.name
         let hasUpstreamOutside =
             job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)

@@ -19,7 +19,7 @@ package struct WindowService: OperationService {
     package func list(
         in tenant: String,
         within filter: AppFilter = .all
-    ) async throws(Problem) -> [MaintenanceWindow] {
+    ) async throws -> [MaintenanceWindow] {
         var found: [MaintenanceWindow] = []
         for window in try await editor.windows(in: tenant) {
             if filter.covers(window.selector) {
@@ -35,7 +35,7 @@ package struct WindowService: OperationService {
     private func part(
         of window: MaintenanceWindow,
         within filter: AppFilter
-    ) async throws(Problem) -> MaintenanceWindow? {
+    ) async throws -> MaintenanceWindow? {
         var part = window
         part.plan.jobs = try await jobNames(of: window).filter(filter.admits)
         (part.starts, part.catchUpFailure) = (0, nil)
@@ -60,7 +60,7 @@ package struct WindowService: OperationService {
         _ request: WindowRequest,
         as caller: Caller,
         _ intent: Intent = .once
-    ) async throws(Problem) -> WindowView {
+    ) async throws -> WindowView {
         try caller.require(.pauseJob)
         try caller.requireWholeTenant()
         if request.catchesUp { try caller.require(.backfillJob) }
@@ -76,7 +76,7 @@ package struct WindowService: OperationService {
             return same.view(at: clock.now)
         }
         try TenantLimit.windows.requireCapacity(beside: present.count, in: caller.tenant)
-        do throws(Problem) {
+        do {
             return try await editor.retryingConflicts(.anything) {
                 try await Ledger.retrying { try await commit(window, as: caller, intent) }
             }
@@ -93,7 +93,7 @@ package struct WindowService: OperationService {
         _ id: String,
         givingUp: Bool = false,
         as caller: Caller
-    ) async throws(Problem) -> WindowView {
+    ) async throws -> WindowView {
         try caller.require(.resumeJob)
         try caller.requireWholeTenant()
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
@@ -114,7 +114,7 @@ package struct WindowService: OperationService {
     }
 
     /// The names of the jobs that `window` covers.
-    func jobNames(of window: MaintenanceWindow) async throws(Problem) -> [String] {
+    func jobNames(of window: MaintenanceWindow) async throws -> [String] {
         let selector = window.selectedJobs == nil ? window.selector : JobSelector(["*"])
         return try await editor.candidates(for: [selector], in: window.tenant)
             .filter { window.selectedJobs?.contains($0.name) ?? selector.matches($0) }.map(\.name)
@@ -125,7 +125,7 @@ package struct WindowService: OperationService {
         _ wanted: MaintenanceWindow,
         as caller: Caller,
         _ intent: Intent
-    ) async throws(Problem) -> WindowView {
+    ) async throws -> WindowView {
         var window = wanted
         let records = try await jobs(toPauseBy: &window)
         let moment = await clock.timestamp()
@@ -159,7 +159,7 @@ package struct WindowService: OperationService {
         return view
     }
 
-    private func beginning(of plan: WindowRequest, at moment: Instant) throws(Problem) -> Instant {
+    private func beginning(of plan: WindowRequest, at moment: Instant) throws -> Instant {
         let start = max(plan.from ?? moment, moment + .milliseconds(1))
         guard start < plan.until else {
             throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
@@ -174,7 +174,7 @@ package struct WindowService: OperationService {
     /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
     private func jobs(
         toPauseBy window: inout MaintenanceWindow
-    ) async throws(Problem) -> [ObjectRecord] {
+    ) async throws -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
             throw .field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
         }
@@ -199,7 +199,7 @@ package struct WindowService: OperationService {
         return records
     }
 
-    private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
+    private func silences(for window: MaintenanceWindow) async throws -> [Silence] {
         guard window.plan.silencesAlerts else { return [] }
         // Earlier releases read only one term in a silence, but an exclusion needs the others.
         let terms = Set(window.plan.jobs).sorted()
@@ -223,8 +223,8 @@ package struct WindowService: OperationService {
         _ names: ArraySlice<String>,
         from window: MaintenanceWindow,
         as caller: Caller
-    ) async throws(Problem) {
-        do throws(Problem) {
+    ) async throws {
+        do {
             try await editor.retryingConflicts(.anything) {
                 let moment = await clock.timestamp()
                 var budget = CommitBudget()

@@ -15,7 +15,7 @@ internal import Vocabulary
 struct DkronEndpoint: Endpoint {
     let member: CompatMember
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws -> HTTPResponse {
         let caller = try await member.reader(of: call)
         return try await DkronRequest(member: member, call: call, caller: caller).respond()
     }
@@ -39,7 +39,7 @@ struct DkronRequest {
 
     var operations: Operations { member.operations }
 
-    func respond() async throws(Problem) -> HTTPResponse {
+    func respond() async throws -> HTTPResponse {
         // `pretty` only affects whitespace, so do not report it as ignored.
         call.tracker.markUsed(["pretty"])
         if call.path == ["health"] { return .json(["status": "healthy"]) }
@@ -74,8 +74,7 @@ struct DkronRequest {
     }
 
     /// Handles a call about the job that Dkron calls `title`; `path` is what follows that name.
-    private func respond(_ path: [String], job title: String) async throws(Problem) -> HTTPResponse
-    {
+    private func respond(_ path: [String], job title: String) async throws -> HTTPResponse {
         // None of these calls uses a body.
         call.tracker.markIgnored(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
         let name = ForeignName.uniqueSlug(for: title)
@@ -111,7 +110,7 @@ struct DkronRequest {
     }
 
     /// Creates or updates the job in the request's body, and runs it if `runoncreate` is set.
-    private func put(named given: String?) async throws(Problem) -> HTTPResponse {
+    private func put(named given: String?) async throws -> HTTPResponse {
         var document = try call.document().withLowercaseNames
         if let given { document = document.with(["name": .string(given)]) }
         let (entry, leftOut) = try await save(document)
@@ -124,7 +123,7 @@ struct DkronRequest {
     }
 
     /// Translates and stores a Dkron job, and returns it with the fields that Rota ignored.
-    private func save(_ document: Value) async throws(Problem) -> (StoredJob, leftOut: [String]) {
+    private func save(_ document: Value) async throws -> (StoredJob, leftOut: [String]) {
         let title = document.text("name")
         let isDkronName = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
         guard isDkronName || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
@@ -161,7 +160,7 @@ struct DkronRequest {
     }
 
     /// Imports each job independently and returns a JSON list inside a string, as Dkron does.
-    private func restore() async throws(Problem) -> HTTPResponse {
+    private func restore() async throws -> HTTPResponse {
         try caller.require(.editJob)
         let fields = call.request.formFields
         call.tracker.markUsed(["file"])
@@ -176,7 +175,7 @@ struct DkronRequest {
         var lines: [String] = []
 
         for location in order + Set(jobs.indices).subtracting(order).sorted() {
-            do throws(Problem) {
+            do {
                 let leftOut = try await save(documents[location].withLowercaseNames).leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
                 lines.append("success create \(jobs[location].title)" + note)
@@ -187,7 +186,7 @@ struct DkronRequest {
         return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))
     }
 
-    private func list() async throws(Problem) -> HTTPResponse {
+    private func list() async throws -> HTTPResponse {
         let metadata = call.request.query.filter { $0.name.hasPrefix("metadata[") }
         call.tracker.markUsed(metadata.map(\.name))
         let wanted = metadata.map {

@@ -32,7 +32,7 @@ extension DkronRequest {
     func views(
         _ entries: [StoredJob],
         where isWanted: (Value) -> Bool = { _ in true }
-    ) async throws(Problem) -> [Value] {
+    ) async throws -> [Value] {
         let originals = try await operations.foreignJobs.originals(of: entries.map(\.record.key))
         var views: [Value] = []
         for ((record, job), original) in zip(entries, originals) {
@@ -69,7 +69,7 @@ extension DkronRequest {
     }
 
     /// The job's downstream jobs, under the names that the client sent.
-    private func children(of job: Job) async throws(Problem) -> Value {
+    private func children(of job: Job) async throws -> Value {
         let keys = job.links.followers.keys.sorted().map(caller.job)
         guard !keys.isEmpty else { return .null }
         let originals = try await operations.foreignJobs.originals(of: keys)

@@ -24,7 +24,7 @@ struct XXLJobEndpoint: Endpoint {
 
     let member: CompatMember
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws -> HTTPResponse {
         // The admin's usual context path, which some clients add by themselves.
         var call = call
         if call.path.first == "xxl-job-admin" { call.path.removeFirst() }
@@ -60,7 +60,7 @@ struct XXLJobEndpoint: Endpoint {
     }
 
     /// Throws unless `address` is a valid executor address.
-    static func check(_ address: String, in field: String) throws(Problem) {
+    static func check(_ address: String, in field: String) throws {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= 255,
             address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
@@ -79,7 +79,7 @@ struct XXLJobEndpoint: Endpoint {
     }
 
     /// Registers the executor in `body`, or unregisters it if `token` is `nil`.
-    private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
+    private func register(_ body: Value, token: String?, _ caller: Caller) async throws {
         let app = ForeignName.app(body.text("registryKey"))
         let address = body.text("registryValue")
         guard AppName.isValid(app) else {
@@ -94,7 +94,7 @@ struct XXLJobEndpoint: Endpoint {
 
     /// Forwards each result to its run's node; one for a run whose end is already known is
     /// accepted and dropped.
-    private func handleCallbacks(_ body: Value, _ caller: Caller) async throws(Problem) {
+    private func handleCallbacks(_ body: Value, _ caller: Caller) async throws {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Problems.compat.callbacksMalformed()
         }
@@ -117,7 +117,7 @@ struct XXLJobEndpoint: Endpoint {
     private func runs(
         among ids: Set<Int64>,
         _ caller: Caller
-    ) async throws(Problem) -> [Int64:
+    ) async throws -> [Int64:
         RunRecord]
     {
         var runs = try await member.openRuns(in: caller.tenant)

@@ -9,7 +9,7 @@ extension XXLJobForms {
     /// The group number of each app, assigning and storing one for apps that have none yet.
     ///
     /// An app with imported jobs gets the number that it had in XXL-JOB, if possible.
-    func groups() async throws(Problem) -> [String: Int] {
+    func groups() async throws -> [String: Int] {
         let imported = jobs.map { entry in
             let labels = entry.job.spec.labels
             let numbers = labels.compactMap { Int($0.trimmingPrefix(XXLJob.groupLabel)) }
@@ -21,9 +21,9 @@ extension XXLJobForms {
         return try await member.registry.numbers(of: wanted, in: caller.tenant)
     }
 
-    func respondForGroups() async throws(Problem) -> HTTPResponse {
+    func respondForGroups() async throws -> HTTPResponse {
         let rows = try await rows()
-        func named(_ id: String) throws(Problem) -> (app: String, view: Value) {
+        func named(_ id: String) throws -> (app: String, view: Value) {
             guard let row = rows.first(where: { $0.view.count("id") == Int(id) }) else {
                 throw .field("id", Problems.compat.noSuchGroup())
             }
@@ -59,7 +59,7 @@ extension XXLJobForms {
 
     private var hasManualAddresses: Bool { (Int(form.text("addressType")) ?? 0) != 0 }
 
-    private func saveGroup(of app: String) async throws(Problem) {
+    private func saveGroup(of app: String) async throws {
         var group = ExecutorGroup()
         group.name = form.text("appname")
         group.title = form.text("title")
@@ -86,7 +86,7 @@ extension XXLJobForms {
     }
 
     /// Every group in XXL-JOB's format, sorted by number.
-    private func rows() async throws(Problem) -> [(app: String, view: Value)] {
+    private func rows() async throws -> [(app: String, view: Value)] {
         let executors = try await member.registry.executors(in: caller.tenant)
         let saved = try await member.registry.groups(in: caller.tenant)
         return try await groups().sorted { $0.value < $1.value }.map { app, number in

@@ -17,7 +17,7 @@ extension XXLJobForms {
 
     private var zones: ZoneCatalog { member.operations.editor.zones }
 
-    func listJobs() async throws(Problem) -> HTTPResponse {
+    func listJobs() async throws -> HTTPResponse {
         let groups = try await groups()
         let now = SystemClock.wall
         let texts = ["jobDesc", "executorHandler", "author"]
@@ -49,7 +49,7 @@ extension XXLJobForms {
         return page(found.map(\.row), filters: texts + ["jobGroup", "triggerStatus"])
     }
 
-    func listRuns() async throws(Problem) -> HTTPResponse {
+    func listRuns() async throws -> HTTPResponse {
         let groups = try await groups()
         let wanted = jobs.filter { entry in
             (Int(form.text("jobId")) ?? 0) > 0
@@ -79,7 +79,7 @@ extension XXLJobForms {
     }
 
     /// The next five times of a schedule, in the tenant's time zone.
-    func nextTimes() async throws(Problem) -> HTTPResponse {
+    func nextTimes() async throws -> HTTPResponse {
         var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
         job.check(zones)
         if let refusal = job.refusal { throw Problem(.badRequest, .relaying(refusal)) }
@@ -126,14 +126,14 @@ extension XXLJobForms {
         Int(form.text(field)).map { $0 <= 0 || $0 == number } ?? true
     }
 
-    private func tenantZone() async throws(Problem) -> String {
+    private func tenantZone() async throws -> String {
         let tenant = try await member.operations.editor.tenant(caller.tenant)
         let spec = tenant.completing(["schedule": "@daily"], replacing: nil)
         return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
     }
 
     /// Parses `filterTime`, which is two times in the tenant's zone, or empty for no limits.
-    private func span(_ text: String) async throws(Problem) -> (from: Instant?, through: Instant?) {
+    private func span(_ text: String) async throws -> (from: Instant?, through: Instant?) {
         guard !text.isEmpty else { return (nil, nil) }
         let zone = try await tenantZone()
         let ends = text.prefix(100).split(separator: " - ").compactMap { wall in

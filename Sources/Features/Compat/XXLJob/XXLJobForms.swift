@@ -26,7 +26,7 @@ struct XXLJobForms: Sendable {
     static func respond(
         _ call: CompatCall,
         at member: CompatMember
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws -> HTTPResponse {
         let form = Self.form(of: call.request)
         // The query is part of the form, whose ignored fields each response reports itself.
         call.tracker.markUsed(call.request.query.map(\.name))
@@ -56,7 +56,7 @@ struct XXLJobForms: Sendable {
         return try await forms.respond(to: path)
     }
 
-    private func respond(to path: String) async throws(Problem) -> HTTPResponse {
+    private func respond(to path: String) async throws -> HTTPResponse {
         switch path {
         case "jobinfo/pageList": return try await listJobs()
         case "joblog/pageList": return try await listRuns()
@@ -81,7 +81,7 @@ struct XXLJobForms: Sendable {
     }
 
     /// Removes, enables (`start`), pauses (`stop`) or runs (`trigger`) the job, as the path says.
-    private func performAction(on entry: Entry) async throws(Problem) {
+    private func performAction(on entry: Entry) async throws {
         let operations = member.operations
         let name = entry.record.key.name
         switch call.path[1] {
@@ -147,8 +147,8 @@ struct XXLJobForms: Sendable {
     /// The ids of the jobs or groups that the form names.
     var ids: [String] { form.texts("ids[]").isEmpty ? [form.text("id")] : form.texts("ids[]") }
 
-    private func namedJobs() throws(Problem) -> [Entry] {
-        try ids.map { id throws(Problem) in
+    private func namedJobs() throws -> [Entry] {
+        try ids.map { id in
             guard let entry = jobs.first(where: { $0.id == Int(id) }) else {
                 throw Problems.compat.noJobWithID(String(id.prefix(20)).escapingInvisibles)
             }
@@ -159,7 +159,7 @@ struct XXLJobForms: Sendable {
     // MARK: Jobs
 
     /// Creates or updates a job from `form`, and returns the ignored fields.
-    private func put(_ form: Value, over entry: Entry?) async throws(Problem) -> [String] {
+    private func put(_ form: Value, over entry: Entry?) async throws -> [String] {
         let group = Int(form.text("jobGroup"))
         guard let app = try await groups().first(where: { $0.value == group })?.key else {
             throw .field("jobGroup", Problems.compat.noSuchGroup())
