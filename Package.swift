@@ -172,7 +172,7 @@ let package = Package(
             "Manifests",
             in: .model,
             on: [
-                "CronEval", "Documents", "Fields", "LockLease", "Messages", "Sealing", "Vocabulary",
+                "CronEval", "Documents", "Fields", "Messages", "Sealing", "Vocabulary",
             ]
         ),
 
@@ -389,7 +389,7 @@ let package = Package(
             in: .benchmarks,
             on: [
                 "Vocabulary", "Platform", "HTTPClient", "Sealing", "CronEval", "LockLease",
-                "Scheduler", "Manifests", "MemberAPI", "StoreOpening",
+                "Scheduler", "Manifests", "MemberAPI", "Operations", "StoreOpening",
             ]
         ),
         tool("run-race", of: "RunRace"),

@@ -29,14 +29,7 @@ struct `What is accepted` {
         ]
     )
     func `is judged by the reader of its kind`(kind: ObjectKind, body: String, place: String) {
-        let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
-        let edit = ObjectEdit(
-            key: ObjectKey(tenant: "default", kind: kind, name: "a"),
-            expecting: .absent,
-            uid: UID("u"),
-            change: .put(body: Array(body.utf8), policy: kind == .job ? ClaimPolicy(job) : nil)
-        )
-        #expect(StoredBodyCheck.errors(of: edit).map(\.pointer) == [place])
+        #expect(StoredBodyCheck.errors(in: Array(body.utf8), of: kind).map(\.pointer) == [place])
     }
 
     /// As an older release has left it, or a newer one writes it.

@@ -5,6 +5,7 @@ internal import HTTPClient
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
+internal import Operations
 internal import Platform
 internal import Sealing
 internal import StoreOpening

@@ -126,7 +126,7 @@ enum TokenCommands {
         var scope = TokenScope(name: name, tenant: tenant, role: role)
         scope.app = app
         let edit = scope.edit(for: token.digest)
-        if let fieldError = StoredBodyCheck.errors(of: edit).first {
+        if let fieldError = StoredBodyCheck.errors(in: scope.body, of: .token).first {
             throw MemberError("--name is invalid: \(fieldError.detail)")
         }
         try await commit(edit, to: try store(), by: "token create")

@@ -4,9 +4,6 @@ package import Vocabulary
 
 /// The totals of the runs that finished or were skipped on one UTC day.
 package struct RunTotals: Equatable, Sendable, StoreEncodable {
-    /// For how many days sums are kept.
-    package static let retentionDays = 90
-
     /// The count, sum and maximum of a set of durations, in milliseconds.
     package struct Times: Equatable, Sendable {
         package fileprivate(set) var count: Int64 = 0
@@ -169,10 +166,10 @@ extension LeaseStore {
         return retention
     }
 
-    /// Removes the sums of days beyond ``RunTotals/retentionDays``.
+    /// Removes the sums of days beyond ``Retention/daysOfTotals``.
     package func pruneTotals(at now: Instant) async throws(StoreError) {
         var range = LedgerRange(under: "totals/")
-        let oldest = now + .seconds(-86_400 * RunTotals.retentionDays)
+        let oldest = now + .seconds(-86_400 * Retention.daysOfTotals)
         range.before = RunTotals.key(on: RunTotals.day(of: oldest), tenant: "")
         try await clear(range)
     }

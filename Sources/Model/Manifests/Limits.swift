@@ -1,6 +1,5 @@
 // The limits on the fields of a job.
 
-internal import LockLease
 internal import Vocabulary
 
 /// Limits on user input; a document that exceeds one is rejected with an explanation.
@@ -41,7 +40,7 @@ package enum Limits {
     package static let nodes = 1_000
     package static let manifestEntries = 10_000
     /// The number of days of run totals that can be queried, which is as many as stores keep.
-    package static let daysOfTotals = RunTotals.retentionDays
+    package static let daysOfTotals = Retention.daysOfTotals
     /// The size limit of a stored body, with room for command, input, request body and escapes.
     package static let storedBodyBytes = 16 << 20
     /// The limit on the total size of the bodies that one commit writes and replaces.

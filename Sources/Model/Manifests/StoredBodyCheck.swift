@@ -1,7 +1,6 @@
 // Validation of a body before it is committed, since every member will parse it repeatedly.
 
 internal import Fields
-package import LockLease
 package import Vocabulary
 
 /// Checks that readers of the job list will be able to parse the body that an edit stores.
@@ -9,18 +8,16 @@ package enum StoredBodyCheck {
     /// The size limit for a token's name, which is shown in tables and with every change it makes.
     package static let tokenNameBytes = 256
 
-    /// Parses the edit's body and returns the errors, each with its location in the stored
-    /// document.
-    package static func errors(of edit: ObjectEdit) -> [FieldError] {
-        guard case .put(let body, policy: _) = edit.change else { return [] }
+    /// Parses `body` and returns the errors, each with its location in the stored document.
+    package static func errors(in body: [UInt8], of kind: ObjectKind) -> [FieldError] {
         do throws(FieldErrors) {
-            if let type = edit.key.kind.manifestKind?.bodyType {
+            if let type = kind.manifestKind?.bodyType {
                 _ = try type.init(stored: body)
                 return []
             }
             let value = try Value(stored: body)
             if value.object == nil { return [FieldError(pointer: "#", Reasons.jobs.notAMapping())] }
-            guard edit.key.kind == .token, !isTokenName(value.text("name")) else { return [] }
+            guard kind == .token, !isTokenName(value.text("name")) else { return [] }
             let reason = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
             return [FieldError(pointer: "#/name", reason)]
         } catch {

@@ -1,7 +1,6 @@
 // A token's purpose and permissions, as stored in the job list.
 
 internal import Documents
-package import LockLease
 package import Vocabulary
 
 /// The body of a token's object; the token itself is stored nowhere.
@@ -71,15 +70,5 @@ package struct TokenScope: Equatable, Sendable {
             body[.limited] = limits.value
         }
         return JSON.bytes(body.value)
-    }
-
-    /// Returns the edit that creates the token with `digest` and this scope.
-    package func edit(for digest: Digest) -> ObjectEdit {
-        ObjectEdit(
-            key: Self.key(of: digest.description),
-            expecting: .absent,
-            uid: UID(digest.description),
-            change: .put(body: body, policy: nil)
-        )
     }
 }

@@ -224,6 +224,9 @@ package struct NodeSelector: Hashable, Sendable {
 
 /// How much of a job's history is kept.
 package struct Retention: Hashable, Sendable {
+    /// For how many days a job's daily totals are kept, whatever its own settings.
+    package static let daysOfTotals = 90
+
     package var runs = 100
     package var age = Duration.seconds(30 * 86_400)
     /// The log size limit per run, within which the head and the tail of the output are kept.

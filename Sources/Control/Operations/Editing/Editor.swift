@@ -172,7 +172,10 @@ package struct Editor: Sendable {
 
     /// Refuses an edit whose result could not be read back.
     private static func checkBody(_ edit: ObjectEdit, tolerating: [FieldError]) throws {
-        let errors = StoredBodyCheck.errors(of: edit).filter { !tolerating.contains($0) }
+        guard case .put(let body, policy: _) = edit.change else { return }
+        let errors = StoredBodyCheck.errors(in: body, of: edit.key.kind).filter {
+            !tolerating.contains($0)
+        }
         guard let first = errors.first else { return }
         let problem = Problems.edits.wouldBeUnreadable(edit.key.name, first.reason)
         throw problem.with(errors: errors.map { .init(pointer: $0.pointer, $0.reason) })
