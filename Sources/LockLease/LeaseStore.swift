@@ -206,7 +206,7 @@ package protocol LeaseStore: Sendable {
     /// other pending starts except shards wait until it is resumed. The run waits for capacity
     /// under `queue` and `allow(limit)`; under `replace` the open runs are killed. Its scheduled
     /// time is the store's clock, advanced to a value that no schedule or other run can have.
-    /// A repeated `id` returns its pending start before `job` is even looked up.
+    /// A repeated `id` returns its pending start, even if `job` is gone.
     ///
     /// - Throws: ``StoreError/jobBusy(_:)`` if the job forbids overlap and a run is in progress, or
     ///   ``StoreError/noSuchJob(_:)``.
@@ -217,6 +217,8 @@ package protocol LeaseStore: Sendable {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> PendingStart
+    /// The pending start that the request `id` of `author` has created, if the store remembers one.
+    func recordedStart(of id: RequestID, author: String) async throws(StoreError) -> PendingStart?
     /// Retries, kills or otherwise changes a job's runs as `order` says, in one commit.
     func applyFlowOrder(
         _ order: FlowOrder,
@@ -458,22 +460,6 @@ extension LeaseStore {
         author: String
     ) async throws(StoreError) -> PendingStart {
         try await addManualStart(job, id: id, author: author, inputs: [:], posting: [])
-    }
-
-    /// The pending start that the request `id` has created, if the store remembers one.
-    package func recordedStart(
-        of id: RequestID,
-        in tenant: String,
-        author: String
-    ) async throws(StoreError) -> PendingStart? {
-        // `start` looks for the request before the job, and no job can have this name.
-        let noJob = ObjectKey(tenant: tenant, kind: .job, name: "?")
-        do throws(StoreError) {
-            return try await addManualStart(noJob, id: id, author: author)
-        } catch {
-            guard case .noSuchJob = error else { throw error }
-            return nil
-        }
     }
 
     package func backfill(

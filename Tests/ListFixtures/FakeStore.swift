@@ -125,6 +125,11 @@ extension FakeStore {
     ) throws(StoreError) -> PendingStart {
         throw nothing
     }
+
+    package func recordedStart(of id: RequestID, author: String) throws(StoreError) -> PendingStart?
+    {
+        throw nothing
+    }
     package func backfill(
         _: BackfillOrder,
         id: RequestID,

@@ -10,7 +10,9 @@ import Vocabulary
         let job = try await bench.put()
         let id = bench.request()
         let pulse = try await bench.store.pulse().pendingStarts
+        #expect(try await bench.store.recordedStart(of: id, author: "ann") == nil)
         let first = try await bench.store.addManualStart(job.key, id: id, author: "ann")
+        #expect(try await bench.store.recordedStart(of: id, author: "ann") == first)
         #expect(first.cause == .manual(by: "ann"))
         #expect(first.name == job.key)
         #expect(first.notBefore == Bench.start)

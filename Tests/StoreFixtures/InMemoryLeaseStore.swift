@@ -169,6 +169,12 @@ package actor InMemoryLeaseStore: LeaseStore {
         }
     }
 
+    package func recordedStart(of id: RequestID, author: String) throws(StoreError) -> PendingStart?
+    {
+        guard case .pendingStart(let start) = model.model.requests[id] else { return nil }
+        return start
+    }
+
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,

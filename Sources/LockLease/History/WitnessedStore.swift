@@ -316,6 +316,13 @@ extension WitnessedStore {
         }
     }
 
+    package func recordedStart(
+        of id: RequestID,
+        author: String
+    ) async throws(StoreError) -> PendingStart? {
+        try await reading { try await $0.recordedStart(of: id, author: author) }
+    }
+
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,

@@ -21,6 +21,15 @@ extension PostgresLeaseStore {
         }
     }
 
+    package func recordedStart(of id: RequestID, author: String) throws(StoreError) -> PendingStart?
+    {
+        let rows = try client.read("SELECT outcome FROM request WHERE id=$1", [.text(id.text)])
+        guard let packed = rows.first?.bytes(0) else { return nil }
+        var reader = PackedReader(packed)
+        guard let start = reader.pendingStart(author: author) else { throw .reused(id) }
+        return start
+    }
+
     private func loadStart(_ job: ObjectKey, _ id: RequestID, _ author: String) throws -> Slice {
         // Past runs cannot collide. The margin of some seconds allows for the clock being read
         // twice.

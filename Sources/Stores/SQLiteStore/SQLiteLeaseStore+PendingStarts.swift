@@ -24,6 +24,11 @@ extension SQLiteLeaseStore {
         }
     }
 
+    package func recordedStart(of id: RequestID, author: String) throws(StoreError) -> PendingStart?
+    {
+        try file().recordedOutcome(id) { $0.pendingStart(author: author) }
+    }
+
     /// Returns the pending starts that can be claimed now, and when the next one is due.
     package func startOutlook(perJob limit: Int) throws(StoreError) -> PendingStartOutlook {
         let sql = PendingStartOutlook.dueQuery(StoredStart.columns, now: "?", limit: "?")

@@ -57,6 +57,10 @@ extension PartialStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> PendingStart { throw nothing }
+
+    func recordedStart(of id: RequestID, author: String) async throws(StoreError) -> PendingStart? {
+        throw nothing
+    }
     func backfill(
         _: BackfillOrder,
         id: RequestID,

@@ -19,15 +19,8 @@ extension EtcdLeaseStore {
             while true {
                 let dedupKeys = requestKeys(id)
                 var slice = slice()
-                switch try await loadRequest(dedupKeys, for: job, into: &slice) {
-                case .pendingStart(let kept): return kept
-                case .moved(let packed):
-                    var reader = PackedReader(packed)
-                    if let kept = reader.pendingStart(author: author) { return kept }
-                    fallthrough
-                case .claim, .commit, .backfill:
-                    throw .reused(id)
-                case nil: break
+                if let kept = try await loadRequest(dedupKeys, for: job, into: &slice) {
+                    return try kept.start(of: id, author: author)
                 }
                 let now = gateway.clock
                 if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
@@ -42,6 +35,20 @@ extension EtcdLeaseStore {
                 }
             }
         }
+    }
+
+    package func recordedStart(
+        of id: RequestID,
+        author: String
+    ) async throws(StoreError) -> PendingStart? {
+        try await ready()
+        let dedupKeys = requestKeys(id)
+        let responses = try await read(dedupKeys.map(KeyRange.one)).responses
+        var slice = slice()
+        return try recordedResult(dedupKeys, responses[...], in: &slice)?.start(
+            of: id,
+            author: author
+        )
     }
 
     /// Returns the recorded result of a request to start `job`, or else loads the job's object.
@@ -184,6 +191,20 @@ extension EtcdLeaseStore {
                 guard let cancelled else { return nil }
                 if try await writeOrWait(slice, model, writes, in: &turn) { return cancelled }
             }
+        }
+    }
+}
+
+extension RequestOutcomeValue {
+    /// The pending start that the request `id` has created; throws if it was of another kind.
+    fileprivate func start(of id: RequestID, author: String) throws(StoreError) -> PendingStart {
+        switch self {
+        case .pendingStart(let start): return start
+        case .moved(let packed):
+            var reader = PackedReader(packed)
+            guard let start = reader.pendingStart(author: author) else { throw .reused(id) }
+            return start
+        case .claim, .commit, .backfill: throw .reused(id)
         }
     }
 }
