@@ -37,7 +37,7 @@ struct LogOutageTests {
         try Data().write(to: URL(filePath: file))
         #expect(try await world.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
-        #expect(await world.manager.logStoreHealth.calls.failureCounts[.storeCall("append")] != nil)
+        #expect(await world.manager.hasFailedAppend)
         sink.mood = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
         #expect(try await world.log(of: order) == expected)
@@ -262,5 +262,11 @@ struct LogOutageTests {
         for _ in 0..<90 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.collector.pendingBytes > 400_000)
         #expect(!log.isFull && log.hasCapacity)
+    }
+}
+
+extension RunManager {
+    fileprivate var hasFailedAppend: Bool {
+        output.health.calls.failureCounts[.storeCall("append")] != nil
     }
 }

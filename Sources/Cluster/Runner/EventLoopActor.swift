@@ -20,6 +20,11 @@ extension EventLoopActor {
         loop.call { [weak self] in self?.assumeIsolated(body) }
     }
 
+    /// Runs `body` on the loop in a task of its own, which keeps the actor alive.
+    package nonisolated func spawn(_ body: @escaping @Sendable (isolated Self) async -> Void) {
+        Task { await body(self) }
+    }
+
     package func schedule(at due: MonotonicInstant, _ body: @escaping ScheduledCall) {
         loop.call(at: due) { [weak self] in self?.assumeIsolated(body) }
     }

@@ -64,17 +64,17 @@ struct LogStoreHealth {
     }
 }
 
-extension RunManager {
-    /// Makes a call to the log store, and records its outcome in ``logStoreHealth``.
+extension RunLogWriter {
+    /// Makes a call to the log store, and records its outcome in ``health``.
     func callLogStore<Result>(
         _ call: Activity,
         isSlow: Bool = false,
         _ body: () async throws -> Result
     ) async throws(LogError) -> Result {
-        let ticket = logStoreHealth.begin(call, isSlow: isSlow, at: SystemClock.monotonic)
+        let ticket = health.begin(call, isSlow: isSlow, at: SystemClock.monotonic)
         scheduleLogStoreCheck()
         var failure: LogError?
-        defer { logStoreHealth.end(ticket, error: failure, at: SystemClock.monotonic) }
+        defer { health.end(ticket, error: failure, at: SystemClock.monotonic) }
         do {
             return try await body()
         } catch {
@@ -85,16 +85,20 @@ extension RunManager {
     }
 
     private func scheduleLogStoreCheck() {
-        guard !exchange(&logStoreHealth.isCheckScheduled, with: true) else { return }
-        schedule(after: .seconds(2)) { manager in
-            manager.logStoreHealth.isCheckScheduled = false
-            manager.logStoreHealth.updateFile(at: SystemClock.monotonic)
-            if manager.logStoreHealth.needsCheck { manager.scheduleLogStoreCheck() }
+        guard !exchange(&health.isCheckScheduled, with: true) else { return }
+        schedule(after: .seconds(2)) { writer in
+            writer.health.isCheckScheduled = false
+            writer.health.updateFile(at: SystemClock.monotonic)
+            if writer.health.needsCheck { writer.scheduleLogStoreCheck() }
         }
     }
+}
 
+extension RunManager {
     /// Removes old logs, which also checks the log store while no task prints.
     func pruneLogs(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        try await callLogStore(.loop("prune"), isSlow: true) { try await sink.prune(policy) }
+        try await output.callLogStore(.loop("prune"), isSlow: true) {
+            try await output.sink.prune(policy)
+        }
     }
 }

@@ -6,7 +6,11 @@ extension RunManager {
     var sender: Sender {
         let mailer = Mailer(host: host, loop: loop) { [weak self] process, isRunning in
             self?.assumeIsolated {
-                if isRunning { $0.mailers.insert(process) } else { $0.mailers.remove(process) }
+                if isRunning {
+                    $0.processes.mailers.insert(process)
+                } else {
+                    $0.processes.mailers.remove(process)
+                }
             }
         }
         return Sender(host: host, mailer: mailer)

@@ -34,7 +34,7 @@ extension RunManager {
             folders.removeLeftovers()
             containers.removeLeftovers()
         }
-        let entries = journal.entries.filter { runs[$0.run] == nil && logs[$0.run] == nil }
+        let entries = journal.entries.filter { runs[$0.run] == nil && output.logs[$0.run] == nil }
         let groups = host.cgroups?.folders ?? []
         guard !entries.isEmpty || !groups.isEmpty else { return 0 }
         for entry in entries {
@@ -42,7 +42,7 @@ extension RunManager {
             keep(report, of: order)
             let note = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             let text = "the runner stopped before it had written all of this log\(note)"
-            endLog(leftOpenBy: order, as: report.state, closingWith: text)
+            output.endLog(leftOpenBy: order, as: report.state, closingWith: text)
         }
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
@@ -52,12 +52,12 @@ extension RunManager {
             groups: groups.map(\.folder),
             journal: journal
         )
-        let snapshot = takeOrphanSnapshot()
+        let snapshot = processes.takeOrphanSnapshot()
         let living = orphans.liveCount(in: snapshot)
         var survivors: Set<RunID> = []
         if !orphans.areGone(in: snapshot) {
             await end(orphans)
-            let last = takeOrphanSnapshot()
+            let last = processes.takeOrphanSnapshot()
             survivors = Set(open.filter { !orphans.only($0).areGone(in: last) }.map(\.run))
         }
         for group in groups { group.folder.remove() }
@@ -73,7 +73,7 @@ extension RunManager {
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
             conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
-            return endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
+            return output.endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
@@ -91,7 +91,7 @@ extension RunManager {
             note: unconfirmedEnd?.note
         )
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
-        endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
+        output.endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
     }
 
     /// Why `task` may still be running elsewhere after its runner and local processes are gone.
@@ -105,18 +105,18 @@ extension RunManager {
     }
 
     private func end(_ orphans: Orphans) async {
-        orphans.end(.terminate, in: takeOrphanSnapshot())
+        orphans.end(.terminate, in: processes.takeOrphanSnapshot())
         if await areGone(orphans, within: Self.orphanGrace) { return }
         let deadline = SystemClock.monotonic + Self.orphanKillTimeout
         repeat {
-            orphans.end(.kill, in: takeOrphanSnapshot())
+            orphans.end(.kill, in: processes.takeOrphanSnapshot())
         } while await !areGone(orphans, within: .milliseconds(200))
             && SystemClock.monotonic < deadline
     }
 
     private func areGone(_ orphans: Orphans, within limit: Duration) async -> Bool {
         await poll(until: SystemClock.monotonic + limit) {
-            orphans.areGone(in: takeOrphanSnapshot())
+            orphans.areGone(in: processes.takeOrphanSnapshot())
         }
     }
 }

@@ -1,9 +1,15 @@
 // Journals the outcomes of runs, sends them, and keeps them until the store has recorded them.
 
+internal import LogSink
 internal import Platform
 package import Vocabulary
 
 extension RunManager {
+    /// How long a report waits for a local log; after a timeout, later runs' reports do not wait.
+    private static let reportTimeout = Duration.milliseconds(100)
+    /// How long a report waits for a shared log store, which must connect and write to its disk.
+    private static let sharedReportTimeout = Duration.seconds(2)
+
     /// The runs that have been reported but are not yet recorded in the store.
     package var reported: [ReportedRun] { Array(unrecorded.values) }
 
@@ -43,7 +49,7 @@ extension RunManager {
     ///
     /// A restarted runner recovers any run that is still in the journal.
     func dropFromJournal(of run: RunID) {
-        guard unrecorded[run] == nil, runs[run] == nil, logs[run] == nil, abandonedLogs[run] == nil
+        guard unrecorded[run] == nil, runs[run] == nil, !output.hasWrites(for: run)
         else { return }
         batchingJournalWrites { journal.forget(run) }
     }
@@ -63,5 +69,42 @@ extension RunManager {
             log.warning("run.unnoted", ["error": "\(error)"])
         }
         for runReport in batchedReports.take() ?? [] { report(runReport) }
+    }
+
+    /// Holds a report back, so that its log is readable as soon as the run ends.
+    ///
+    /// With a shared log store this applies to every log, because the host may be lost next.
+    ///
+    /// - Returns: `false` if the report has nothing to wait for.
+    func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
+        let run = runReport.run
+        let isShort = output.hasShortLog(of: run)
+        guard isShort || output.sink.isShared && output.logs[run]?.isFailing == false else {
+            return false
+        }
+        let timeout = output.sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
+        heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
+        if !exchange(&isReportWatchArmed, with: true) {
+            schedule(after: Self.reportTimeout) { $0.releaseOverdueReports() }
+        }
+        return true
+    }
+
+    /// Sends the outcome report of `run`, if it was waiting for the log to be stored.
+    func releaseReport(of run: RunID) {
+        if let held = heldReports.removeValue(forKey: run) { report(held.report) }
+    }
+
+    private func releaseOverdueReports() {
+        let now = SystemClock.monotonic
+        for (run, held) in heldReports where held.until <= now {
+            if held.isShort { output.isSinkDegraded = true }
+            releaseReport(of: run)
+        }
+        guard let next = heldReports.values.map(\.until).min() else {
+            isReportWatchArmed = false
+            return
+        }
+        schedule(at: min(next, now + Self.reportTimeout)) { $0.releaseOverdueReports() }
     }
 }

@@ -62,7 +62,10 @@ extension RunManager {
             return ExecutorRun(try ExecutorCall(task, in: context), emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            addNote("waiting for approval: rota run approve \(run), or rota run refuse", in: run)
+            output.addNote(
+                "waiting for approval: rota run approve \(run), or rota run refuse",
+                in: run
+            )
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             return try start(task, in: context)

@@ -53,7 +53,6 @@ package actor RunManager: EventLoopActor {
     private static let historyLimit = 1_024
 
     package nonisolated let loop: EventLoop
-    let sink: any LogSink
     let http: any HTTPSending
     let podWatches: PodWatches
     let host: TaskHost
@@ -63,50 +62,28 @@ package actor RunManager: EventLoopActor {
     let containers: ContainerEngine
     let log: DaemonLog
     let report: @Sendable (RunReport) -> Void
-    private let reapsStrays: Bool
-    private let takeSnapshot: @Sendable () -> ProcessSnapshot
-    let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
-    /// The process snapshot shared by all runs that are ended in this turn of the loop.
-    private var turnSnapshot: ProcessSnapshot?
+    var processes: ProcessChecks
     /// What the host gives each tenant, for the runs that start together; `nil` between batches.
     private var batchHosts: [String: TenantHost]?
     var runs: [RunID: Active] = [:]
-    var logs: [RunID: RunLog] = [:]
-    /// The final writes still pending for abandoned logs.
-    var abandonedLogs: [RunID: RunLog] = [:]
-    /// Complete short logs that wait for the next commit.
-    var shortLogs: [WholeLog] = []
-    /// Whether the sink has failed or been slow, and taken no lines since.
-    var isSinkDegraded = false
-    var logStoreHealth: LogStoreHealth
-    var lastBegin: MonotonicInstant?
-    var isWritingShortLogs = false
-    /// The short log for whose commit a deadline has been set.
-    var delayedShortLog: RunID?
+    private let makeOutput: @Sendable (RunManager) -> RunLogWriter
+    lazy var output = makeOutput(self)
     /// Reports that are journaled but held back until their logs are stored.
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
     var isReportWatchArmed = false
-    var isFlushArmed = false
     var isSlowCallCheckArmed = false
     var isLeaseCheckArmed = false
     /// The time by which workers will have cancelled their handlers if this runner stops
     /// responding.
     var cancelledBy: MonotonicInstant?
-    /// The ids of sendmail processes whose exit is being awaited.
-    var mailers: Set<Int32> = []
     /// Asks the node for what a run needs of it, such as sending its messages.
     var sendToNode: @Sendable (RunnerEvent) -> Void = { _ in }
     var reportSlowCalls: @Sendable ([RunID]) -> Void = { _ in }
     private var alarm: MonotonicInstant?
-    /// The runs that await a check of whether their processes are gone.
-    private var unchecked: Set<RunID> = []
-    /// The earliest time for the next process snapshot.
-    private var nextCheck: MonotonicInstant?
     /// The orders that are queued to start.
-    private var waiting: ArraySlice<RunOrder> = []
+    private(set) var waiting: ArraySlice<RunOrder> = []
     var starts = StartsInProgress()
     var fitness: HostFitness
-    private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
     var outageRule: OutageRule?
@@ -114,7 +91,7 @@ package actor RunManager: EventLoopActor {
     var unrecorded: [RunID: ReportedRun] = [:]
     /// The reports that wait for the journal's next write; `nil` outside a batch.
     var batchedReports: [RunReport]?
-    private var stopWaiters: [CheckedContinuation<Void, Never>] = []
+    var stopWaiters: [CheckedContinuation<Void, Never>] = []
     /// Kills that arrived before their runs began.
     private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
     var finished = BoundedMap<RunState>(limit: historyLimit)
@@ -145,17 +122,18 @@ package actor RunManager: EventLoopActor {
         report: @escaping @Sendable (RunReport) -> Void
     ) throws(SystemError) {
         self.loop = loop
-        self.sink = sink
         self.http = http
         podWatches = PodWatches(through: http)
         self.host = host
         sqlChildren = SQLChildren(program: host.sqlProgram, on: loop)
         self.log = log
         self.report = report
-        self.reapsStrays = reapsStrays
-        self.takeSnapshot = takeSnapshot
-        self.takeOrphanSnapshot = takeOrphanSnapshot
-        logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
+        processes = ProcessChecks(
+            reapsStrays: reapsStrays,
+            takeSnapshot: takeSnapshot,
+            takeOrphanSnapshot: takeOrphanSnapshot
+        )
+        makeOutput = { RunLogWriter(for: $0, to: sink, dataFolder: dataFolder, log: log) }
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
         fitness = HostFitness(
@@ -169,7 +147,7 @@ package actor RunManager: EventLoopActor {
     /// The orders of the runs that have not been reported.
     package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
     /// Whether a log is still being written.
-    package var isWriting: Bool { !logs.isEmpty }
+    package var isWriting: Bool { !output.logs.isEmpty }
 
     /// Starts a run if the session is trusted; a repeated order is ignored.
     ///
@@ -219,10 +197,7 @@ package actor RunManager: EventLoopActor {
             rules.timeout = max(.milliseconds(1), SystemClock.wall.duration(to: deadline))
         }
         runs[run] = Active(order: order, machine: RunMachine(rules))
-        let output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
-        output.isHeldBack = order.grant.cause.timer != nil
-        output.canStoreWhole = startsInBurst()
-        logs[run] = output
+        output.beginLog(of: order)
         if isStopping {
             handle(.shutdown(grace: .zero), for: run)
         } else if let kill = earlyKills[run] {
@@ -250,56 +225,6 @@ package actor RunManager: EventLoopActor {
         } else if let index = waiting.firstIndex(where: { $0.grant.run == run }) {
             waiting[index].successorAt = time
         }
-    }
-
-    /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
-    /// and their logs closed; later orders are given back.
-    ///
-    /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus about a minute.
-    /// Logs that are still open then are left to the next runner process.
-    package func stopAll(grace: Duration) async {
-        let end = SystemClock.monotonic + grace
-        // Queued runs are already claimed, so no other node will start them.
-        await poll(until: end) { waiting.isEmpty }
-        isStopping = true
-        while !waiting.isEmpty { startNext() }
-        let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
-        func isSettled(_ run: RunID) -> Bool {
-            (runs[run]?.task as? PodRun)?.prepareToLeave() ?? true
-        }
-        let unsettled = Set(active.filter { !isSettled($0) })
-        for run in active where !unsettled.contains(run) {
-            handle(.shutdown(grace: remaining), for: run)
-        }
-        await poll(until: end + PodCreation.lifetime + .seconds(5)) {
-            unsettled.allSatisfy(isSettled)
-        }
-        for run in unsettled { handle(.shutdown(grace: .zero), for: run) }
-        await withCheckedContinuation { continuation in
-            stopWaiters.append(continuation)
-            releaseStopWaiters()
-        }
-    }
-
-    /// The ids of the idle SQL helper processes, including those being ended.
-    package nonisolated var spareIDs: Set<Int32> { sqlChildren.spareIDs }
-
-    /// Ends the idle SQL helper processes, and returns when their cgroups are removed.
-    package func stopSpares() async { await sqlChildren.stopSpares() }
-
-    /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
-    package func awaitRemovals() async {
-        await poll(until: SystemClock.monotonic + .seconds(5)) { !folders.isRemoving }
-    }
-
-    /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
-    package func stopPodman() async {
-        let deadline = SystemClock.monotonic + .seconds(5)
-        await poll(until: deadline) { containers.processIDs.isEmpty }
-        guard let cgroup = containers.cgroup else { return }
-        cgroup.kill()
-        await poll(until: deadline) { !cgroup.isPopulated }
-        cgroup.remove()
     }
 
     /// Waits for a condition that has no notification; returns `false` once `deadline` has passed.
@@ -357,13 +282,21 @@ package actor RunManager: EventLoopActor {
                 handle(.leftovers(names), for: run)
             case .leave: runs[run]?.task?.leave()
             case .closeOutput: runs[run]?.task?.closeOutput()
-            case .note(let text): addNote(text, in: run)
+            case .note(let text): output.addNote(text, in: run)
             case .wake(let due):
                 entry.wakes.append(due)
                 arm(for: due)
             case .finish(let state, let exit, let ending): finish(run, state, exit, ending)
             }
         }
+    }
+
+    /// Stops or resumes reading from a task, so that it waits while the log store catches up.
+    func setPaused(_ isPaused: Bool, outputOf run: RunID) {
+        guard let entry = runs[run], exchange(&entry.isPaused, with: isPaused) != isPaused else {
+            return
+        }
+        if isPaused { entry.task?.pauseOutput() } else { entry.task?.resumeOutput() }
     }
 
     func host(of tenant: String) throws(SpawnError) -> TenantHost {
@@ -387,10 +320,10 @@ package actor RunManager: EventLoopActor {
         switch event {
         case .output(let stream, let bytes):
             if stream != .note { runs[run]?.machine.search(bytes, isError: stream == .err) }
-            collect(bytes, from: stream, of: run)
+            output.collect(bytes, from: stream, of: run)
         case .result(let name, let value):
-            logs[run]?.record(result: name, value)
-            if !value.isEmpty { addNote("\(name) \(value)", in: run) }
+            output.logs[run]?.record(result: name, value)
+            if !value.isEmpty { output.addNote("\(name) \(value)", in: run) }
         case .retry(let advice): runs[run]?.retry = advice
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
@@ -402,32 +335,35 @@ package actor RunManager: EventLoopActor {
     {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
-        let output = logs[run]
-        let whole = reported.adding(note: output?.loss.map(Reason.relaying))
-        let ending = whole.masked { output?.masked($0) ?? $0 }
+        let runLog = output.logs[run]
+        let whole = reported.adding(note: runLog?.loss.map(Reason.relaying))
+        let ending = whole.masked { runLog?.masked($0) ?? $0 }
         log.debug(
             "run.finished",
             ["run": run.text, "state": state.rawValue, "reason": ending.text]
         )
         var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
-        report.isSilent = state.isSuccessful && output?.isHeldBack == true
-        if report.isSilent { logs[run] = nil }
-        if !report.isSilent, let results = output?.results(at: SystemClock.wall) {
+        report.isSilent = state.isSuccessful && runLog?.isHeldBack == true
+        if report.isSilent { output.logs[run] = nil }
+        if !report.isSilent, let results = runLog?.results(at: SystemClock.wall) {
             report.results = results.travelling
             report.dropped = results.dropped
         }
         // Results that are not passed on matter only if a job follows, which the store decides.
         for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
-            addNote("the result \(name) \(loss.reason.text)", in: run)
+            output.addNote("the result \(name) \(loss.reason.text)", in: run)
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if state == .failed, entry.machine.forbidsRetry { report.retry = .never }
         if entry.lease?.isInherited == true {
-            addNote(state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
+            output.addNote(
+                state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending),
+                in: run
+            )
         }
-        output?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
-        endLog(of: run)
+        runLog?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
+        output.endLog(of: run)
         conclude(report, of: entry.order)
         releaseStopWaiters()
     }
@@ -436,65 +372,6 @@ package actor RunManager: EventLoopActor {
 // MARK: Waiting
 
 extension RunManager {
-    /// Queues a process check, with one snapshot for all runs that ask in this turn of the loop.
-    ///
-    /// Snapshots get slower with more processes, and a burst of runs ends one by one. Checks are
-    /// therefore limited to a tenth of the loop's time, which slightly delays reports in a burst.
-    private func check(_ run: RunID) {
-        unchecked.insert(run)
-        guard unchecked.count == 1 else { return }
-        if let nextCheck, nextCheck > SystemClock.monotonic {
-            schedule(at: nextCheck) { $0.checkTrees() }
-        } else {
-            schedule { $0.checkTrees() }
-        }
-    }
-
-    /// The process snapshot that was taken when the first run of this turn was ended.
-    ///
-    /// A process started since is either in its leader's group, which is signalled without a
-    /// snapshot, or is found by the next snapshot.
-    func snapshotOfThisTurn() -> ProcessSnapshot {
-        if let turnSnapshot { return turnSnapshot }
-        let snapshot = takeSnapshot()
-        turnSnapshot = snapshot
-        schedule { $0.turnSnapshot = nil }
-        return snapshot
-    }
-
-    private func checkTrees() {
-        let pending = exchange(&unchecked, with: [])
-        let begin = SystemClock.monotonic
-        // Take a fresh snapshot: this turn's may predate the exits being checked.
-        let snapshot = takeSnapshot()
-        var isGone: [(RunID, Bool)] = []
-        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
-        let end = SystemClock.monotonic
-        if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
-            // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.
-            nextReaping = begin + .seconds(1)
-            reapStrays(in: snapshot)
-        }
-        // While orders wait no freed slot is needed, and ends cost the store less in batches.
-        let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : .milliseconds(20))
-        nextCheck = end + min(pause, .milliseconds(100))
-        batchingJournalWrites {
-            for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
-        }
-    }
-
-    /// Reaps exited children that nothing else waits for, such as processes that tasks left behind.
-    func reapStrays(in snapshot: ProcessSnapshot) {
-        guard reapsStrays else { return }
-        var leaders = mailers.union(spareIDs).union(containers.processIDs)
-        leaders.formUnion(PluginCredentials.processIDs)
-        for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
-        // A snapshot is read on first use, which must precede the look at starting children.
-        guard snapshot.isComplete else { return }
-        leaders.formUnion(starts.tasks.values.compactMap(\.processID))
-        ChildReaper.reapStrays(in: snapshot, sparing: leaders)
-    }
-
     /// Keeps one timer on the loop, for the earliest deadline of all runs.
     private func arm(for due: MonotonicInstant) {
         if let alarm, alarm <= due { return }
@@ -512,22 +389,5 @@ extension RunManager {
         guard let next = runs.values.flatMap(\.wakes).min() else { return }
         // Each wake-up scans every run, so coalesce wake-ups when there are thousands.
         arm(for: max(next, now + .microseconds(10 * runs.count)))
-    }
-
-    /// Resumes the callers waiting for shutdown, once every run is reported and every log closed.
-    func releaseStopWaiters() {
-        guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
-        guard logs.isEmpty else {
-            // An unresponsive sink must not block shutdown forever.
-            return schedule(after: .seconds(5)) { $0.abandonLogs() }
-        }
-        for waiter in exchange(&stopWaiters, with: []) { waiter.resume() }
-    }
-
-    private func abandonLogs() {
-        guard isStopping, runs.isEmpty, !logs.isEmpty else { return }
-        log.warning("log.abandoned", ["count": "\(logs.count)"])
-        logs = [:]
-        releaseStopWaiters()
     }
 }

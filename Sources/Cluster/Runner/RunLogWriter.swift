@@ -5,7 +5,10 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-extension RunManager {
+/// Writes the logs of a runner's runs to the log store, and keeps them while that fails.
+///
+/// It is part of its manager's state, and so is used only on the manager's loop.
+final class RunLogWriter {
     /// How long a line may wait to be batched with others.
     static let flushDelay = Duration.milliseconds(50)
     /// The output buffered for all runs while the log store (sink) fails, and the minimum share per
@@ -15,6 +18,42 @@ extension RunManager {
     /// How many abandoned logs are remembered, and how many are closed at a time after recovery.
     private static let abandonedLogLimit = 10_000
     private static let abandonedLogBatch = 16
+
+    unowned let manager: RunManager
+    let sink: any LogSink
+    let log: DaemonLog
+    var health: LogStoreHealth
+    /// The logs that are not completely stored yet.
+    var logs: [RunID: RunLog] = [:]
+    /// The final writes still pending for abandoned logs.
+    private var abandonedLogs: [RunID: RunLog] = [:]
+    var shortLogs = ShortLogs()
+    /// Whether the sink has failed or been slow, and taken no lines since.
+    var isSinkDegraded = false
+    private var isFlushArmed = false
+
+    init(for manager: RunManager, to sink: any LogSink, dataFolder: String, log: DaemonLog) {
+        self.manager = manager
+        self.sink = sink
+        health = LogStoreHealth(dataFolder: dataFolder, log: log)
+        self.log = log
+    }
+
+    /// Whether anything of the run's log is still to be written.
+    func hasWrites(for run: RunID) -> Bool { logs[run] != nil || abandonedLogs[run] != nil }
+
+    /// Begins the log of a run that starts now.
+    func beginLog(of order: RunOrder) {
+        let output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
+        output.isHeldBack = order.grant.cause.timer != nil
+        output.canStoreWhole = startsInBurst()
+        logs[order.grant.run] = output
+    }
+
+    /// Calls `body` on the manager's loop after `delay`, unless the manager is gone by then.
+    func schedule(after delay: Duration, _ body: @escaping @Sendable (RunLogWriter) -> Void) {
+        manager.assumeIsolated { $0.schedule(after: delay) { body($0.output) } }
+    }
 
     /// Adds task output to the log, and stops reading from the task while too much is buffered.
     func collect(_ bytes: [UInt8], from stream: LogStream, of run: RunID) {
@@ -28,10 +67,7 @@ extension RunManager {
             at: SystemClock.monotonic,
             SystemClock.wall
         )
-        if output.isFull, runs[run]?.isPaused == false {
-            runs[run]?.isPaused = true
-            runs[run]?.task?.pauseOutput()
-        }
+        if output.isFull { manager.assumeIsolated { $0.setPaused(true, outputOf: run) } }
         write(run)
         scheduleFlush()
     }
@@ -48,7 +84,7 @@ extension RunManager {
         guard let output = logs[run] else { return }
         output.finish(at: SystemClock.monotonic, SystemClock.wall)
         guard let whole = output.takeWhole(of: run) else { return write(run) }
-        shortLogs.append(whole)
+        shortLogs.waiting.append(whole)
     }
 
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.
@@ -72,7 +108,9 @@ extension RunManager {
         let (now, half) = (SystemClock.monotonic, Self.flushDelay / 2)
         for run in logs.keys where logs[run]?.isWaiting == true {
             // The timer is shared, so it may fire just after a short run has begun.
-            if logs[run]?.canStoreWhole == true, let entry = runs[run], now < entry.beganAt + half {
+            if logs[run]?.canStoreWhole == true,
+                let began = manager.assumeIsolated({ $0.runs[run]?.beganAt }), now < began + half
+            {
                 scheduleFlush(after: half)
                 continue
             }
@@ -89,7 +127,7 @@ extension RunManager {
             let work = output.next(at: SystemClock.monotonic)
         else { return }
         output.isWriting = true
-        Task { await write(work, of: run) }
+        manager.spawn { await $0.output.write(work, of: run) }
     }
 
     private func write(_ first: RunLog.Work, of run: RunID) async {
@@ -110,7 +148,9 @@ extension RunManager {
                     log.warning("log.failed", ["run": run.text, "error": "\(error)"])
                 }
             }
-            resume(run)
+            if logs[run]?.hasCapacity == true {
+                manager.assumeIsolated { $0.setPaused(false, outputOf: run) }
+            }
             next = logs[run]?.next(at: SystemClock.monotonic)
         }
         stopWriting(run)
@@ -122,11 +162,11 @@ extension RunManager {
         if logs[run]?.isComplete == true {
             forgetLog(of: run)
         } else if let due = logs[run]?.retryAt {
-            schedule(at: due) { $0.write(run) }
+            manager.assumeIsolated { $0.schedule(at: due) { $0.output.write(run) } }
         } else if logs[run]?.hasPendingFacts == true {
             scheduleFlush()
         }
-        releaseStopWaiters()
+        manager.assumeIsolated { $0.releaseStopWaiters() }
     }
 
     /// Performs `work` on the sink, and returns the log's end offset if the call yields it.
@@ -148,12 +188,6 @@ extension RunManager {
         return nil
     }
 
-    private func resume(_ run: RunID) {
-        guard runs[run]?.isPaused == true, logs[run]?.hasCapacity == true else { return }
-        runs[run]?.isPaused = false
-        runs[run]?.task?.resumeOutput()
-    }
-
     /// Drops the state of a finished log; one that was abandoned is queued to be closed later.
     func forgetLog(of run: RunID) {
         guard let entry = logs.removeValue(forKey: run) else { return }
@@ -163,8 +197,10 @@ extension RunManager {
         if entry.isAbandoned, abandonedLogs.count < Self.abandonedLogLimit {
             abandonedLogs[run] = entry.remnant(at: SystemClock.wall)
         }
-        dropFromJournal(of: run)
-        releaseReport(of: run)
+        manager.assumeIsolated {
+            $0.dropFromJournal(of: run)
+            $0.releaseReport(of: run)
+        }
     }
 
     /// Closes some logs that were given up during an outage; called when the sink responds again.

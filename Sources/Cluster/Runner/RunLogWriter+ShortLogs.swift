@@ -1,0 +1,84 @@
+// Stores the complete logs of many short runs in one commit, before their outcomes go to the node.
+
+internal import LogSink
+internal import Platform
+internal import Vocabulary
+
+extension RunLogWriter {
+    /// The complete logs that wait for a shared commit.
+    struct ShortLogs {
+        var waiting: [WholeLog] = []
+        fileprivate var isWriting = false
+        /// The log for whose commit a deadline has been set.
+        fileprivate var delayed: RunID?
+        fileprivate var lastBegin: MonotonicInstant?
+    }
+
+    /// How long a log waits for others to share its commit, once no commit is in progress.
+    private static let commitDelay = Duration.milliseconds(3)
+    /// The number of logs that is worth a commit without waiting for more.
+    private static let commitSize = OrderBatch.countLimit
+    private static let commitLimit = 256
+
+    /// Records a run's start, and returns whether it closely follows another while the log store is
+    /// healthy.
+    ///
+    /// Such a run briefly holds back its log, to store it whole in a commit shared with others. A
+    /// lone run has nothing to share, so its first line is written at once.
+    func startsInBurst() -> Bool {
+        let now = SystemClock.monotonic
+        guard let last = exchange(&shortLogs.lastBegin, with: now), !isSinkDegraded else {
+            return false
+        }
+        return last.duration(to: now) < Self.flushDelay
+    }
+
+    /// Starts a commit of the short logs once they are many, or once no run is active.
+    func storeShortLogs(isOverdue: Bool = false) {
+        guard !shortLogs.isWriting, let first = shortLogs.waiting.first?.run else { return }
+        if isOverdue || shortLogs.waiting.count >= Self.commitSize
+            || manager.assumeIsolated({ $0.runs.isEmpty })
+        {
+            shortLogs.isWriting = true
+            manager.spawn { await $0.output.writeShortLogs() }
+        } else if exchange(&shortLogs.delayed, with: first) != first {
+            schedule(after: Self.commitDelay) {
+                $0.storeShortLogs(isOverdue: $0.shortLogs.waiting.first?.run == first)
+            }
+        }
+    }
+
+    private func writeShortLogs() async {
+        let batch = Array(shortLogs.waiting.prefix(Self.commitLimit))
+        shortLogs.waiting.removeFirst(batch.count)
+        let stored: Void? = await ifSuccessful {
+            try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
+        }
+        let isStored = stored != nil
+        isSinkDegraded = !isStored
+        manager.assumeIsolated { manager in
+            manager.batchingJournalWrites {
+                for log in batch {
+                    manager.output.endShortLog(of: log.run, isStored: isStored)
+                    manager.releaseReport(of: log.run)
+                }
+            }
+        }
+        if isStored { closeAbandonedLogs() }
+        manager.assumeIsolated { $0.releaseStopWaiters() }
+        shortLogs.isWriting = false
+        storeShortLogs()
+    }
+
+    /// Forgets a log that its commit has stored, or else writes it by itself.
+    private func endShortLog(of run: RunID, isStored: Bool) {
+        guard !isStored else { return forgetLog(of: run) }
+        logs[run]?.isWriting = false
+        write(run)
+    }
+
+    /// Whether the log of `run`, which has just ended, has lines that wait for the next commit.
+    func hasShortLog(of run: RunID) -> Bool {
+        shortLogs.waiting.last.map { $0.run == run && !$0.lines.isEmpty } ?? false
+    }
+}

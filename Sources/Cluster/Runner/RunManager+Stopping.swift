@@ -1,0 +1,73 @@
+// Ends all runs and helper processes when the runner stops.
+
+internal import Platform
+package import Vocabulary
+
+extension RunManager {
+    /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
+    /// and their logs closed; later orders are given back.
+    ///
+    /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus about a minute.
+    /// Logs that are still open then are left to the next runner process.
+    package func stopAll(grace: Duration) async {
+        let end = SystemClock.monotonic + grace
+        // Queued runs are already claimed, so no other node will start them.
+        await poll(until: end) { waiting.isEmpty }
+        isStopping = true
+        while !waiting.isEmpty { startNext() }
+        let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
+        func isSettled(_ run: RunID) -> Bool {
+            (runs[run]?.task as? PodRun)?.prepareToLeave() ?? true
+        }
+        let unsettled = Set(active.filter { !isSettled($0) })
+        for run in active where !unsettled.contains(run) {
+            handle(.shutdown(grace: remaining), for: run)
+        }
+        await poll(until: end + PodCreation.lifetime + .seconds(5)) {
+            unsettled.allSatisfy(isSettled)
+        }
+        for run in unsettled { handle(.shutdown(grace: .zero), for: run) }
+        await withCheckedContinuation { continuation in
+            stopWaiters.append(continuation)
+            releaseStopWaiters()
+        }
+    }
+
+    /// The ids of the idle SQL helper processes, including those being ended.
+    package nonisolated var spareIDs: Set<Int32> { sqlChildren.spareIDs }
+
+    /// Ends the idle SQL helper processes, and returns when their cgroups are removed.
+    package func stopSpares() async { await sqlChildren.stopSpares() }
+
+    /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
+    package func awaitRemovals() async {
+        await poll(until: SystemClock.monotonic + .seconds(5)) { !folders.isRemoving }
+    }
+
+    /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
+    package func stopPodman() async {
+        let deadline = SystemClock.monotonic + .seconds(5)
+        await poll(until: deadline) { containers.processIDs.isEmpty }
+        guard let cgroup = containers.cgroup else { return }
+        cgroup.kill()
+        await poll(until: deadline) { !cgroup.isPopulated }
+        cgroup.remove()
+    }
+
+    /// Resumes the callers waiting for shutdown, once every run is reported and every log closed.
+    func releaseStopWaiters() {
+        guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
+        guard output.logs.isEmpty else {
+            // An unresponsive sink must not block shutdown forever.
+            return schedule(after: .seconds(5)) { $0.abandonLogs() }
+        }
+        for waiter in exchange(&stopWaiters, with: []) { waiter.resume() }
+    }
+
+    private func abandonLogs() {
+        guard isStopping, runs.isEmpty, !output.logs.isEmpty else { return }
+        log.warning("log.abandoned", ["count": "\(output.logs.count)"])
+        output.logs = [:]
+        releaseStopWaiters()
+    }
+}
