@@ -171,7 +171,7 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func recordedStart(of id: RequestID, author: String) throws(StoreError) -> PendingStart?
     {
-        guard case .pendingStart(let start) = model.model.requests[id] else { return nil }
+        guard case .pendingStart(let start) = model.requests[id] else { return nil }
         return start
     }
 

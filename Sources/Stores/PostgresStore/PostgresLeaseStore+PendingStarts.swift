@@ -26,7 +26,7 @@ extension PostgresLeaseStore {
         let rows = try client.read("SELECT outcome FROM request WHERE id=$1", [.text(id.text)])
         guard let packed = rows.first?.bytes(0) else { return nil }
         var reader = PackedReader(packed)
-        guard let start = reader.pendingStart(author: author) else { throw .reused(id) }
+        guard let start = reader.pendingStart(author: author) else { throw Self.reused(id) }
         return start
     }
 
@@ -64,14 +64,14 @@ extension PostgresLeaseStore {
         let results = try extend(&slice, with: first + reads)
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
-        guard let outcome = unpack(&reader) else {
-            throw StoreError.unavailable(
-                "request ID \(id) was already used for a different request"
-            )
-        }
+        guard let outcome = unpack(&reader) else { throw Self.reused(id) }
         slice.model.requests[id] = outcome
         slice.isRepeated = true
         return slice
+    }
+
+    private static func reused(_ id: RequestID) -> StoreError {
+        .unavailable("request ID \(id) was already used for a different request")
     }
 
     /// The store's clock as it was when the transaction began, and so the same in every statement.

@@ -36,7 +36,6 @@ extension RunService {
             if error.isTransient { throw error }
             let first = try await store.recordedStart(
                 of: id,
-                in: caller.tenant,
                 author: caller.name
             )
             guard let first else { throw error }
