@@ -37,7 +37,7 @@ extension RunLogWriter {
     func storeShortLogs(isOverdue: Bool = false) {
         guard !shortLogs.isWriting, let first = shortLogs.waiting.first?.run else { return }
         if isOverdue || shortLogs.waiting.count >= Self.commitSize
-            || manager.assumeIsolated({ $0.runs.isEmpty })
+            || withManager({ $0.runs.isEmpty })
         {
             shortLogs.isWriting = true
             manager.spawn { await $0.output.writeShortLogs() }
@@ -56,7 +56,7 @@ extension RunLogWriter {
         }
         let isStored = stored != nil
         isSinkDegraded = !isStored
-        manager.assumeIsolated { manager in
+        withManager { manager in
             manager.batchingJournalWrites {
                 for log in batch {
                     manager.output.endShortLog(of: log.run, isStored: isStored)
@@ -65,7 +65,7 @@ extension RunLogWriter {
             }
         }
         if isStored { closeAbandonedLogs() }
-        manager.assumeIsolated { $0.releaseStopWaiters() }
+        withManager { $0.releaseStopWaiters() }
         shortLogs.isWriting = false
         storeShortLogs()
     }

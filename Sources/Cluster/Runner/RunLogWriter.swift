@@ -50,9 +50,14 @@ final class RunLogWriter {
         logs[order.grant.run] = output
     }
 
+    /// Calls the manager, on whose loop all of this runs.
+    func withManager<Result: Sendable>(_ body: (isolated RunManager) -> Result) -> Result {
+        manager.assumeIsolated(body)
+    }
+
     /// Calls `body` on the manager's loop after `delay`, unless the manager is gone by then.
     func schedule(after delay: Duration, _ body: @escaping @Sendable (RunLogWriter) -> Void) {
-        manager.assumeIsolated { $0.schedule(after: delay) { body($0.output) } }
+        withManager { $0.schedule(after: delay) { body($0.output) } }
     }
 
     /// Adds task output to the log, and stops reading from the task while too much is buffered.
@@ -67,7 +72,7 @@ final class RunLogWriter {
             at: SystemClock.monotonic,
             SystemClock.wall
         )
-        if output.isFull { manager.assumeIsolated { $0.setPaused(true, outputOf: run) } }
+        if output.isFull { withManager { $0.setPaused(true, outputOf: run) } }
         write(run)
         scheduleFlush()
     }
@@ -109,7 +114,7 @@ final class RunLogWriter {
         for run in logs.keys where logs[run]?.isWaiting == true {
             // The timer is shared, so it may fire just after a short run has begun.
             if logs[run]?.canStoreWhole == true,
-                let began = manager.assumeIsolated({ $0.runs[run]?.beganAt }), now < began + half
+                let began = withManager({ $0.runs[run]?.beganAt }), now < began + half
             {
                 scheduleFlush(after: half)
                 continue
@@ -149,7 +154,7 @@ final class RunLogWriter {
                 }
             }
             if logs[run]?.hasCapacity == true {
-                manager.assumeIsolated { $0.setPaused(false, outputOf: run) }
+                withManager { $0.setPaused(false, outputOf: run) }
             }
             next = logs[run]?.next(at: SystemClock.monotonic)
         }
@@ -162,11 +167,11 @@ final class RunLogWriter {
         if logs[run]?.isComplete == true {
             forgetLog(of: run)
         } else if let due = logs[run]?.retryAt {
-            manager.assumeIsolated { $0.schedule(at: due) { $0.output.write(run) } }
+            withManager { $0.schedule(at: due) { $0.output.write(run) } }
         } else if logs[run]?.hasPendingFacts == true {
             scheduleFlush()
         }
-        manager.assumeIsolated { $0.releaseStopWaiters() }
+        withManager { $0.releaseStopWaiters() }
     }
 
     /// Performs `work` on the sink, and returns the log's end offset if the call yields it.
@@ -197,7 +202,7 @@ final class RunLogWriter {
         if entry.isAbandoned, abandonedLogs.count < Self.abandonedLogLimit {
             abandonedLogs[run] = entry.remnant(at: SystemClock.wall)
         }
-        manager.assumeIsolated {
+        withManager {
             $0.dropFromJournal(of: run)
             $0.releaseReport(of: run)
         }

@@ -1,7 +1,7 @@
 // Ends all runs and helper processes when the runner stops.
 
 internal import Platform
-package import Vocabulary
+internal import Vocabulary
 
 extension RunManager {
     /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
