@@ -109,14 +109,14 @@ package struct Principal: Equatable, Sendable {
     func require(_ access: Access, in tenant: String) throws {
         if access == .open || access == .signedIn { return }
         guard let role = role(in: tenant) else {
-            throw .noTenant(tenant, among: roles.keys.sorted())
+            throw Problem.noTenant(tenant, among: roles.keys.sorted())
         }
         switch access {
         case .role(let needed) where role < needed,
             .roleOrApp(let needed) where role < needed && role != .worker:
-            throw .roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
+            throw Problem.roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
         case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
-            throw .roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
+            throw Problem.roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
         case .clusterRole:
             if let app = filter(in: tenant).app { throw Problems.apps.tokenForApp(app) }
         case .cluster where !isMember:

@@ -11,7 +11,7 @@ package import HTTPService
 package import JobList
 package import Membership
 internal import Sealing
-package import Vocabulary
+internal import Vocabulary
 
 /// Identifies the caller of a request by its bearer token.
 ///

@@ -3,6 +3,7 @@
 package import API
 internal import Fields
 package import HTTPService
+internal import Operations
 internal import Vocabulary
 
 /// A request decoded into its endpoint's types.
@@ -88,7 +89,7 @@ extension Payload {
             let reason =
                 field.isEmpty
                 ? error.reason : Reasons.validation.atField(String(field), error.reason)
-            throw Problem(error.kind, reason, hint: error.hint, errors: error.errors)
+            throw Problem(error.problem.kind, reason, hint: error.hint, errors: error.errors)
         }
     }
 }

@@ -78,7 +78,7 @@ package struct Router: Sendable {
             open.slot.release()
             if let translated { return translated }
             do { return try await dispatch(request, open) } catch {
-                return error.response
+                return error.problem.response
             }
         }
         return finish(request, response)
@@ -150,7 +150,7 @@ package struct Router: Sendable {
                 }
             }
         } catch {
-            response = error.response
+            response = error.problem.response
         }
         await flagMissingTenant(in: &response, to: call, route)
         if route.method != "GET", await isOnHold() {

@@ -26,7 +26,7 @@ extension Route {
         var route = self
         route.handler = { call in
             do { return try await handler(call) } catch {
-                throw WrittenNumbers.restoringSpelling(in: error, as: call.request.body)
+                throw WrittenNumbers.restoringSpelling(in: error.problem, as: call.request.body)
             }
         }
         return route

@@ -5,7 +5,7 @@ internal import Documents
 internal import Fields
 package import LockLease
 internal import Sealing
-package import Vocabulary
+internal import Vocabulary
 
 /// Reads and writes join tokens, always in the store itself, so that a revocation is immediate.
 package struct JoinTokens: Sendable {

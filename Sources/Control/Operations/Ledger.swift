@@ -58,7 +58,7 @@ package struct Ledger: Sendable {
     ) async throws -> Answer {
         for attempt in 1..<20 {
             do { return try await change() } catch {
-                guard error == .concurrentChange else { throw error }
+                guard error.problem == .concurrentChange else { throw error }
                 await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))
             }
         }

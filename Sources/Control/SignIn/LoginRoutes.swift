@@ -84,6 +84,6 @@ struct LoginRoutes: Sendable {
             guard user.token == nil else { return nil }
             return try await sessions.accounts.mayApproveLogin(user.name, session: user.session)
                 ? user : nil
-        } catch  where error.kind == .notSignedIn { return nil }
+        } catch  where error.problem.kind == .notSignedIn { return nil }
     }
 }

@@ -115,8 +115,8 @@ struct SessionRoutes: Sendable {
                     keeping: call.principal.session
                 )
             }
-        } catch  where error.kind == .notSignedIn {
-            throw .field(PasswordRequest.name(of: \.old), Problems.signIn.notYourPassword())
+        } catch  where error.problem.kind == .notSignedIn {
+            throw Problem.field(PasswordRequest.name(of: \.old), Problems.signIn.notYourPassword())
         }
         return Nothing()
     }

@@ -170,7 +170,7 @@ package final class Sessions: Sendable {
         let wait = loginThrottle.withLock {
             $0.attempt(RequestID.random.text, from: address, at: SystemClock.monotonic)
         }
-        if let wait { throw .rateLimited(Problems.signIn.tooManyLogins(), wait: wait) }
+        if let wait { throw Problem.rateLimited(Problems.signIn.tooManyLogins(), wait: wait) }
     }
 
     /// Makes an `attempt` at the password of `name`, unless there were too many wrong ones.
@@ -182,7 +182,7 @@ package final class Sessions: Sendable {
         if let wait = throttle.withLock({
             $0.attempt(name, from: request.peer, at: SystemClock.monotonic)
         }) {
-            throw .rateLimited(Problems.signIn.tooManyWrongPasswords(), wait: wait)
+            throw Problem.rateLimited(Problems.signIn.tooManyWrongPasswords(), wait: wait)
         }
         let answer = try await attempt()
         throttle.withLock { $0.recordSuccess(name, from: request.peer) }

@@ -110,7 +110,7 @@ struct PingEndpoint: Endpoint {
         let slug = ForeignName.uniqueSlug(for: written)
         let caller: Caller
         do { caller = try await member.caller(of: call) } catch {
-            throw error.kind == .notSignedIn ? Self.notFound : error
+            throw error.problem.kind == .notSignedIn ? Self.notFound : error
         }
         guard caller.role > .reader else {
             throw Problems.compat.pingKeyTooWeak()
@@ -123,7 +123,7 @@ struct PingEndpoint: Endpoint {
             do {
                 let added = try await member.operations.jobs.add(slug, spec, as: caller)
                 return (added.record, caller, true)
-            } catch { if error.kind != .nameTaken { throw error } }
+            } catch { if error.problem.kind != .nameTaken { throw error } }
         }
         guard let job = try await editor.current(key), job.validJob?.spec.task.kind == .ping
         else { throw Self.notFound }

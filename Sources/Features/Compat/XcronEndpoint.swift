@@ -129,8 +129,8 @@ final class XcronEndpoint: Endpoint {
                 as: caller
             )
         } catch {
-            throw error.kind == .scheduleInvalid
-                ? Self.badRequest(1001, .relaying(error.sentence)) : error
+            throw error.problem.kind == .scheduleInvalid
+                ? Self.badRequest(1001, .relaying(error.problem.sentence)) : error
         }
         return id
     }
@@ -152,7 +152,7 @@ final class XcronEndpoint: Endpoint {
         do {
             return try await member.operations.editor.job("xcron/" + id.text, tenant: caller.tenant)
                 .record
-        } catch  where error.kind == .notFound { return nil }
+        } catch  where error.problem.kind == .notFound { return nil }
     }
 
     private func query(_ record: ObjectRecord) async throws -> Value {

@@ -110,7 +110,7 @@ struct XcronTimers {
         do {
             let timer = try await operations.timers.timer(id.text, of: id.job, as: caller)
             if timer.state != .cancelled, !timer.isStopped { return timer }
-        } catch  where error.kind == .notFound {}
+        } catch  where error.problem.kind == .notFound {}
         throw Problems.compat.noSuchTaskID()
     }
 

@@ -168,7 +168,7 @@ final class WorkRoutes: Sendable {
         guard AppName.isValid(app) else {
             throw Problems.nodes.declaredJobsOnly()
         }
-        guard let items = request.body.manifests else { throw .noManifests }
+        guard let items = request.body.manifests else { throw Problem.noManifests }
         let name = AppName(app, in: call.tenant)
         let hosts = node.members.aliveNodes.filter { name.build(in: $0.tags) != nil }
         let isElsewhere = hosts.contains { $0.name != node.name }

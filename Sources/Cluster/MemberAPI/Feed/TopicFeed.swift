@@ -6,6 +6,7 @@ internal import HTTPService
 package import JobList
 package import LockLease
 internal import Manifests
+internal import Operations
 internal import Synchronization
 internal import Vocabulary
 internal import Platform

@@ -43,7 +43,7 @@ package struct LogProxy: Sendable {
         let id = RunID(call.capture("id").uppercased())
         guard let run = try await Tenancy(store).run(id, of: call.tenant),
             call.filter.admits(run.name.name)
-        else { throw .noSuchRun(id) }
+        else { throw Problem.noSuchRun(id) }
         return run
     }
 

@@ -3,7 +3,7 @@
 package import API
 internal import LogSink
 internal import HTTPService
-package import Vocabulary
+internal import Vocabulary
 
 /// The parsed options of `GET /v1/runs/{id}/log`.
 struct LogReadOptions {

@@ -4,7 +4,7 @@ internal import Documents
 internal import Gossip
 internal import HTTPClient
 package import LogSink
-package import Vocabulary
+internal import Vocabulary
 
 /// Restores each log to up to two nodes: the first ones that ``LogLocator`` queries.
 package struct LogRestore: Sendable {

@@ -1,6 +1,7 @@
 // Tracks one response while it is being computed or sent.
 
 internal import HTTPService
+internal import Operations
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
@@ -123,7 +124,7 @@ package final class OpenResponse: Sendable {
         do {
             return .signedIn(try await grant.identify())
         } catch {
-            return error.kind == .notSignedIn ? .signedOut : .unknown
+            return error.problem.kind == .notSignedIn ? .signedOut : .unknown
         }
     }
 

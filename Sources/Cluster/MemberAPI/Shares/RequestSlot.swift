@@ -1,7 +1,7 @@
 // The connection slot of a request that is handled outside the route table.
 
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
 
 /// Counts a request to a compatibility endpoint, which authenticates its caller itself.
 ///

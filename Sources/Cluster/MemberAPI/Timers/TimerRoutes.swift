@@ -142,7 +142,7 @@ package struct TimerRoutes: Sendable {
         let view: TimerChangeView
         do {
             view = try await change([item], of: path.job, call)[0]
-        } catch { throw error.rebased(from: "#/items/0", to: "#") }
+        } catch { throw error.problem.rebased(from: "#/items/0", to: "#") }
         let refusals = Problems.timers
         switch view.result.known {
         case .started:
@@ -252,7 +252,7 @@ private struct TimerCursor {
     init(_ text: String) throws {
         let numbers = text.split(separator: ".").compactMap { Int64($0) }
         guard numbers.count == 3, let state = TimerState(code: numbers[0]) else {
-            throw .invalidCursor(text)
+            throw Problem.invalidCursor(text)
         }
         self.state = state
         position = TimerPosition(

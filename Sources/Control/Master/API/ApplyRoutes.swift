@@ -30,7 +30,7 @@ struct ApplyRoutes: RouteGroup {
         _ request: APIRequest<Nothing, ApplyQuery, ApplyRequest>
     ) async throws -> Reply<AppliedView> {
         let query = request.query
-        guard let manifests = request.body.manifests else { throw .noManifests }
+        guard let manifests = request.body.manifests else { throw Problem.noManifests }
         let applied: AppliedManifests
         do {
             applied = try await operations.manifests.apply(

@@ -77,10 +77,10 @@ struct CalendarDayRoutes: RouteGroup {
             )
             response = try await HTTPClient().send(call)
         } catch {
-            throw .field("url", Problems.routes.downloadFailed("\(error)"))
+            throw Problem.field("url", Problems.routes.downloadFailed("\(error)"))
         }
         guard response.status == 200 else {
-            throw .field("url", Problems.routes.urlReturnedStatus(response.status))
+            throw Problem.field("url", Problems.routes.urlReturnedStatus(response.status))
         }
         return response.body
     }

@@ -58,11 +58,11 @@ struct IdempotencyKeys {
             return try await respondOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
-            if isFirst, error.kind.status < 500 {
+            if isFirst, error.problem.kind.status < 500 {
                 await bestEffort { try await ledger.post([.remove(keys[0])]) }
             }
             // The store recognizes the edit, but has lost its result in a move or a compaction.
-            throw !isFirst && error.kind == .revisionExpired
+            throw !isFirst && error.problem.kind == .revisionExpired
                 ? Problems.routes.responseNotSaved() : error
         }
     }

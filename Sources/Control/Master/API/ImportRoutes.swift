@@ -32,10 +32,10 @@ struct ImportRoutes: RouteGroup {
 
     private func plan(_ request: CrontabRequest) throws -> CrontabPlan {
         guard let text = request.text else {
-            throw .field("text", Problems.routes.crontabMissing())
+            throw Problem.field("text", Problems.routes.crontabMissing())
         }
         if request.hasUserField, request.user != nil {
-            throw .field("user", Problems.routes.userInEachLine())
+            throw Problem.field("user", Problems.routes.userInEachLine())
         }
         var options = CrontabOptions()
         options.prefix = request.prefix

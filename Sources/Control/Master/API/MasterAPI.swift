@@ -81,7 +81,7 @@ enum MasterAPI {
                 try master.limiter.admit(call, route.access)
                 do {
                     return try await IdempotencyKeys(master: master).respond(call, by: route)
-                } catch  where error.kind.status < 500 && call.filter.isLimited {
+                } catch  where error.problem.kind.status < 500 && call.filter.isLimited {
                     throw try await JobNameMask.applied(to: error, master, for: call)
                 }
             }

@@ -57,6 +57,6 @@ final class RateLimiter: Sendable {
                 $0.consume(from: bucket, rate: rate, at: SystemClock.monotonic)
             })
         else { return }
-        throw .rateLimited(Problems.routes.rateExceeded(who, rate), wait: wait)
+        throw Problem.rateLimited(Problems.routes.rateExceeded(who, rate), wait: wait)
     }
 }

@@ -176,10 +176,12 @@ extension RunFilter {
         }
         from = query.scheduledTime ?? query.from
         through = query.scheduledTime ?? query.to
-        if let from, let through, through < from { throw .reversedRange(from: from, to: through) }
+        if let from, let through, through < from {
+            throw Problem.reversedRange(from: from, to: through)
+        }
         guard let cursor = query.page.cursor else { return }
         guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
-            throw .invalidCursor(cursor)
+            throw Problem.invalidCursor(cursor)
         }
         before = RunID(cursor)
     }

@@ -30,7 +30,7 @@ struct ConsoleRoutes: Sendable {
         // Sign-in is impossible while the store is unavailable; the console says so, and waits.
         let needsSignIn: Bool
         do { needsSignIn = try await sessions.principal(of: call.request).session == nil } catch {
-            needsSignIn = error.kind == .notSignedIn
+            needsSignIn = error.problem.kind == .notSignedIn
         }
         guard !needsSignIn else { return .redirect(to: call.request.prefix + "/sign-in") }
         return HTTPResponse(

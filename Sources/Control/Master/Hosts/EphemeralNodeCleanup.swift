@@ -62,7 +62,7 @@ struct EphemeralNodeCleanup {
         do {
             _ = try await MemberRemover(master: master, name: name).forget(.automatic)
         } catch {
-            guard error.kind.status < 500 else { throw error }
+            guard error.problem.kind.status < 500 else { throw error }
             // The node is back, or another master was quicker.
             master.log.debug("member.not-forgotten", ["name": name.text, "why": "\(error)"])
         }

@@ -53,7 +53,7 @@ struct PauseRoutes: RouteGroup {
     ) async throws -> Reply<JobView> {
         let body = request.body
         guard body.cancelsPlanned || body.start == nil else {
-            throw .field("from", Problems.routes.fromNeedsPlanned())
+            throw Problem.field("from", Problems.routes.fromNeedsPlanned())
         }
         let expectation = try request.expectation()
         let intent = try request.intent()

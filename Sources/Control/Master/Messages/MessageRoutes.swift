@@ -114,7 +114,9 @@ struct MessageRoutes: RouteGroup {
         guard
             let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last
-        else { throw .field("status", Reasons.validation.fieldMissing("delivered or failed")) }
+        else {
+            throw Problem.field("status", Reasons.validation.fieldMissing("delivered or failed"))
+        }
         try await log.record(receipt: status, of: id, at: master.clock.now)
         return EmptyView()
     }

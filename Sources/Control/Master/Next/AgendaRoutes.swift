@@ -71,7 +71,7 @@ struct AgendaRoutes: RouteGroup {
     ) throws -> Range<Instant> {
         let start = query.from ?? now
         let end = query.to ?? start + .seconds(86_400)
-        guard start <= end else { throw .reversedRange(from: start, to: end) }
+        guard start <= end else { throw Problem.reversedRange(from: start, to: end) }
         // A month in which the clocks go back has an hour more.
         guard start.duration(to: end) <= .seconds(dayLimit * 86_400 + 3_600) else {
             throw Problems.routes.agendaTooLong(dayLimit)

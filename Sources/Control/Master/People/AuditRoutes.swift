@@ -47,7 +47,7 @@ extension AuditFilter {
         limit = query.page.limit ?? limit
         after = Int64(query.after ?? 0)
         guard let cursor = query.page.cursor else { return }
-        guard let number = Int64(cursor), number >= 0 else { throw .invalidCursor(cursor) }
+        guard let number = Int64(cursor), number >= 0 else { throw Problem.invalidCursor(cursor) }
         before = number
     }
 }

@@ -88,7 +88,7 @@ struct HistoryRoutes: RouteGroup {
         var start = HistoryCursor(master.clock.now + Self.clockMargin)
         if let end = query.to { start = min(start, HistoryCursor(end)) }
         guard let text = query.page.cursor else { return start }
-        guard let cursor = HistoryCursor(text: text) else { throw .invalidCursor(text) }
+        guard let cursor = HistoryCursor(text: text) else { throw Problem.invalidCursor(text) }
         return min(start, cursor)
     }
 

@@ -251,7 +251,7 @@ struct WhyRoutes: RouteGroup {
         do {
             return try await master.editor.job(name, tenant: caller.tenant)
         } catch {
-            guard error.kind == .notFound else { throw error }
+            guard error.problem.kind == .notFound else { throw error }
             let key = ObjectKey(tenant: caller.tenant, kind: .job, name: name)
             let record = try await master.editor.tenancy.objectOrTombstone(key)
             guard let record else { throw error }

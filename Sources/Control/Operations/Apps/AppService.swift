@@ -56,10 +56,10 @@ package struct AppService: OperationService {
                 )
                 do {
                     return try await attempt.run(beside: newestLiveBuild)
-                } catch { throw error.isEditConflict ? Problem.concurrentChange : error }
+                } catch { throw error.problem.isEditConflict ? Problem.concurrentChange : error }
             }
         } catch {
-            rejections.recordRefusal(error, from: .declaration, for: app, in: caller.tenant)
+            rejections.recordRefusal(error.problem, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
     }

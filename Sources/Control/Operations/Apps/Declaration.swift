@@ -139,7 +139,7 @@ extension AppService {
                     spec.warnings + spec.ignoredFields(besides: defaults.defaults)
                     + notesOnSchedule(of: spec)
                 code.specs[name] = JobDocument.encodeSpec(spec)
-            } catch { try code.refuse(name.sanitized.truncated(to: 255), error) }
+            } catch { try code.refuse(name.sanitized.truncated(to: 255), error.problem) }
         }
         return code
     }

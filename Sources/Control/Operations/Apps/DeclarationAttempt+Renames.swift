@@ -20,7 +20,7 @@ extension DeclarationAttempt {
                 guard let record = try await editor.current(caller.job(former)) else { continue }
                 guard try await editor.current(caller.job(name)) == nil else { break }
                 do { try await rename(record, to: name) } catch {
-                    try code.refuse(name, error)
+                    try code.refuse(name, error.problem)
                     break
                 }
             }
@@ -93,7 +93,7 @@ extension DeclarationAttempt {
         let edits = steps.compactMap(\.edit)
         _ = try await editor.change(edits, as: author, .once, posting: next.writes)
         let stored = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
-        guard stored.build == state.build else { throw .concurrentChange }
+        guard stored.build == state.build else { throw Problem.concurrentChange }
         state = stored
         // After a rename by code, webhooks and timer requests may still use the former name.
         let inapplicableWarning = Problems.renames.addressChanges.code

@@ -36,7 +36,7 @@ extension DeclarationAttempt {
                 do {
                     if try await replace(entry, of: name, by: spec) { changed.insert(name) }
                     break
-                } catch { try code.refuse(name, error) }
+                } catch { try code.refuse(name, error.problem) }
             }
         }
         return changed
@@ -49,7 +49,7 @@ extension DeclarationAttempt {
         by spec: Value
     ) async throws -> Bool {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
-        guard next.jobs[name] == entry else { throw .concurrentChange }
+        guard next.jobs[name] == entry else { throw Problem.concurrentChange }
         var plan = DeclarationPlan(
             app: code.app,
             build: code.build,

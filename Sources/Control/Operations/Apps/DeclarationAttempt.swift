@@ -125,7 +125,8 @@ struct DeclarationAttempt {
         do {
             try await commit(plan.edits, next, endsIncident: isChanged && !next.log.hasReports)
         } catch {
-            guard code.process != nil, !error.isTransient, try await refuseSome(of: plan.edits)
+            guard code.process != nil, !error.problem.isTransient,
+                try await refuseSome(of: plan.edits)
             else { throw error }
             return nil
         }
@@ -208,8 +209,8 @@ struct DeclarationAttempt {
                     accepted += group
                     for edit in group { failures[edit.key.name] = nil }
                 } catch {
-                    if error.isTransient { throw error }
-                    for edit in group { failures[edit.key.name] = error }
+                    if error.problem.isTransient { throw error }
+                    for edit in group { failures[edit.key.name] = error.problem }
                     guard group.count > 1, dryRuns < Self.dryRunLimit else { continue }
                     groups += [group.dropFirst(group.count / 2), group.prefix(group.count / 2)]
                 }

@@ -54,7 +54,7 @@ struct DeclarationPlan {
         for name in names {
             guard let record = try await editor.current(caller.job(name)) else { continue }
             do { present[name] = (record, try Editor.decode(record)) } catch {
-                unreadable[name] = error
+                unreadable[name] = error.problem
             }
         }
         let isAppPaused = present.values.contains { $0.job.isHeld(by: Pause.Part.ofApp(app).owner) }
@@ -73,8 +73,8 @@ struct DeclarationPlan {
                     jobs[name] = nil
                 }
             } catch {
-                if error.isTransient { throw error }
-                refusals.append((name, error))
+                if error.problem.isTransient { throw error }
+                refusals.append((name, error.problem))
             }
         }
     }

@@ -3,7 +3,7 @@
 package import Fields
 internal import Gossip
 internal import LockLease
-package import Vocabulary
+internal import Vocabulary
 
 /// The settings that an XXL-JOB script has saved for an app.
 package struct ExecutorGroup: Equatable, Sendable {

@@ -66,7 +66,9 @@ package struct PingService: OperationService {
                 try await record(.silence(why), of: found, after: state)
             } catch {
                 // A ping or another member may be faster, or the job may be busy or gone by now.
-                if error.kind.status >= 500, error != .concurrentChange { throw error }
+                if error.problem.kind.status >= 500, error.problem != .concurrentChange {
+                    throw error
+                }
             }
         }
     }

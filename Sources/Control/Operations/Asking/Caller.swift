@@ -81,7 +81,13 @@ package struct Caller: Equatable, Sendable {
         guard !may(permission) else { return }
         if !permission.isAboutJobs { try requireWholeTenant() }
         let ofCluster = permission.isClusterWide
-        throw .roleRequired(permission.role, ofCluster: ofCluster, name, is: role, in: tenant)
+        throw Problem.roleRequired(
+            permission.role,
+            ofCluster: ofCluster,
+            name,
+            is: role,
+            in: tenant
+        )
     }
 
     /// Refuses a caller who is restricted to an app, for something that all apps share.

@@ -32,7 +32,7 @@ package enum ObjectExpectation: Equatable, Sendable {
         case .anything: return nil
         case .absent: return .absent
         case .present:
-            guard let present else { throw .lacking(key) }
+            guard let present else { throw Problem.lacking(key) }
             return .version(present.version)
         case .versions(let versions):
             let isPresent = present.map { versions.contains($0.version) } ?? false

@@ -39,7 +39,7 @@ package struct Backup: OperationService {
     /// - Throws: If a restore is unfinished, since the backup would be partial but look complete.
     package func begin() async throws -> BackupIdentity {
         if let unfinished = try await editor.unfinishedRestore() {
-            throw .unfinished(unfinished.mark)
+            throw Problem.unfinished(unfinished.mark)
         }
         let revision = try await editor.storeRevision()
         return BackupIdentity(id: RequestID.random.text, createdAt: clock.now, revision: revision)

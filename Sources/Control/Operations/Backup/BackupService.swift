@@ -1,6 +1,6 @@
 // The entry points for backups and restores.
 
-package import Vocabulary
+internal import Vocabulary
 
 /// Backs up and restores a cluster.
 package struct BackupService: OperationService {

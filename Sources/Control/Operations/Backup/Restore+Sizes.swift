@@ -1,7 +1,7 @@
 // Finds the items of a backup that exceed the request size limit of this cluster's store.
 
 package import LockLease
-package import Vocabulary
+internal import Vocabulary
 
 extension Restore {
     /// The name and size of an object or a ledger entry.
@@ -57,7 +57,7 @@ extension Ledger {
         let key = LedgerKind.sizeProbe.prefix
         do {
             try await post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
-        } catch  where error.kind == .tooLarge {
+        } catch  where error.problem.kind == .tooLarge {
             return false
         }
         try await post([.remove(key)])

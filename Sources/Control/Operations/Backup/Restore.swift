@@ -28,7 +28,7 @@ package struct Restore: OperationService {
     /// - Throws: If the cluster is not empty, or holds part of another backup.
     package func begin(_ backup: BackupIdentity, release: String? = nil) async throws {
         if let unfinished = try await editor.unfinishedRestore() {
-            guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
+            guard unfinished.mark == backup else { throw Problem.unfinished(unfinished.mark) }
         } else {
             try await requireEmptyCluster()
             let edit = Editor.put(JSON.bytes(backup.value), as: Self.key, expecting: .absent)
@@ -83,7 +83,7 @@ package struct Restore: OperationService {
         do {
             try await ledger.post(entries.map { .put($0.key, $0.value) })
         } catch {
-            throw error.naming(largestOf: entries.map { Piece($0) })
+            throw error.problem.naming(largestOf: entries.map { Piece($0) })
         }
     }
 
@@ -129,7 +129,7 @@ package struct Restore: OperationService {
                 _ = try await editor.commit(edits, as: caller)
             }
         } catch {
-            throw error.naming(largestOf: objects.map { Piece($0) })
+            throw error.problem.naming(largestOf: objects.map { Piece($0) })
         }
         try await recordMissedTimes(of: objects, during: (backup.createdAt, until))
         return taken
@@ -200,7 +200,7 @@ package struct Restore: OperationService {
     /// Ends the restore of backup `id` if it is in progress, and returns the job list's revision.
     package func finish(_ id: String) async throws -> Revision {
         if let (marker, record) = try await editor.unfinishedRestore() {
-            guard marker.id == id else { throw .unfinished(marker) }
+            guard marker.id == id else { throw Problem.unfinished(marker) }
             try await commit(Editor.delete(record), auditing: "restore.finish", id)
         }
         _ = await editor.tailer.catchUp()

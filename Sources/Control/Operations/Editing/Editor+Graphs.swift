@@ -4,7 +4,7 @@ internal import Documents
 internal import Gossip
 internal import LockLease
 package import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension Editor {
     /// An edit, with the record that it replaces.
@@ -47,7 +47,7 @@ extension Editor {
             do {
                 return try await commit(linked, writes + LedgerWrite.renew(key, guardValue))
             } catch {
-                guard error.kind == .changed, try await ledger.value(key) != guardValue
+                guard error.problem.kind == .changed, try await ledger.value(key) != guardValue
                 else { throw error }
                 throw Problem.concurrentChange
             }
@@ -108,7 +108,7 @@ extension Editor {
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             guard let record = try await current(key), record.version == stored[name]?.version
-            else { throw .concurrentChange }
+            else { throw Problem.concurrentChange }
             var job = try Self.decode(record)
             job.links = member.job.links
             let edit = ObjectEdit((record.uid, job), as: key, expecting: .version(record.version))

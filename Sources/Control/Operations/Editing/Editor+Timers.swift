@@ -4,7 +4,7 @@ internal import Documents
 internal import Fields
 package import LockLease
 package import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension Editor {
     /// The number of timers that an edit is checked against; a job may have millions.

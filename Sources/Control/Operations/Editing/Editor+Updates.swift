@@ -100,7 +100,7 @@ extension Editor {
                     let plan = try await update.plan(present, moment)
                     if plan.edit == nil, let present { try update.expectation.check(present) }
                     planned.append((present, plan))
-                } catch { throw locating(error, index) }
+                } catch { throw locating(error.problem, index) }
                 try budget.add(planned[index].plan.edit?.body?.count ?? 0, replacing: present)
             }
             let (edits, known) = (

@@ -91,7 +91,7 @@ package struct Editor: Sendable {
             let guards = try await admit(edits) + ownGuards + additions + origins + forms
             do {
                 return try await commit(edits, id: id, as: caller, posting: guards + writes)
-            } catch  where error.kind == .tooLarge {
+            } catch  where error.problem.kind == .tooLarge {
                 // etcd allows 1.5 MiB per request, so retry with a single short audit entry.
                 let summary = trail.summary(of: edits)
                 return try await commit(edits, id: id, as: caller, posting: guards + summary)
@@ -247,7 +247,9 @@ extension Editor {
     ) async throws -> Answer {
         for _ in 1..<Self.maximumAttempts {
             do { return try await change() } catch {
-                guard !expectation.requiresExactState, error.isEditConflict else { throw error }
+                guard !expectation.requiresExactState, error.problem.isEditConflict else {
+                    throw error
+                }
             }
         }
         return try await change()

@@ -14,7 +14,7 @@ struct JobSpecReader {
     /// The calendars in the request itself, by name, which override the stored ones.
     var givenCalendars: [String: CalendarSpec] = [:]
     /// The result of decoding each stored calendar, by name; missing ones are left out.
-    private var stored: [String: Result<DayCalendar, Problem>] = [:]
+    private var stored: [String: Result<DayCalendar, any Error>] = [:]
     private var budget = ByteBudget(Limits.commitBytes)
 
     init(_ editor: Editor, tenant: String) {

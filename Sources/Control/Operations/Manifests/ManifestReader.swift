@@ -70,9 +70,9 @@ struct ManifestReader {
             do {
                 steps[index] = try await step(items[index], at: "#/items/\(index)")
             } catch {
-                guard error.kind != .tooLarge else { throw error }
-                refusals[index] = error
-                errorCount += max(1, error.errors.count)
+                guard error.problem.kind != .tooLarge else { throw error }
+                refusals[index] = error.problem
+                errorCount += max(1, error.problem.errors.count)
                 if errorCount > Problem.errorLimit { break }
             }
         }
@@ -108,7 +108,7 @@ struct ManifestReader {
         let (present, note) = try await editor.target(of: manifest, key, at: pointer)
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
             let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
-            throw .invalid(Problems.renames.formerNameInUse(old.name), at: location)
+            throw Problem.invalid(Problems.renames.formerNameInUse(old.name), at: location)
         }
         let value = manifest.spec(under: settings.new, replacing: present)
         let bytes = JSON.bytes(value).count
@@ -133,7 +133,7 @@ struct ManifestReader {
             {
                 let actual = present.map { Int($0.version.rawValue) }
                 let reason = Problems.edits.versionChanged(name, actual, present?.author)
-                throw .invalid(reason, at: "\(pointer)/version", as: .changed)
+                throw Problem.invalid(reason, at: "\(pointer)/version", as: .changed)
             }
         } catch {
             try budget.add(bytes, replacing: present)

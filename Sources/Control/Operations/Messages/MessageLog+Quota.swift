@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Manifests
 package import Messages
-package import Vocabulary
+internal import Vocabulary
 
 extension MessageLog {
     /// How long a counted but partly stored batch can be retried without being counted again.

@@ -48,7 +48,7 @@ package struct MessageService: OperationService {
         } catch { throw Problems.messages.nothingSent(error.detail) }
         for (index, recipient) in made.map(\.address.recipient).enumerated() {
             if let validationError = mailing.channel.validationError(ofRecipient: recipient) {
-                throw .field("to", .relaying(validationError))
+                throw Problem.field("to", .relaying(validationError))
             }
             made[index].isTest = isTest
         }
@@ -70,7 +70,7 @@ package struct MessageService: OperationService {
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messageLog.messages([id], withDocuments: true).first,
             former.tenant == caller.tenant
-        else { throw .noSuch("message", id.shownAsID) }
+        else { throw Problem.noSuch("message", id.shownAsID) }
         guard former.state.isFinal else { throw Problems.messages.messageStillSending(id) }
         let isAbridged = former.alert != nil && former.document == former.abridged.document
         guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
@@ -78,7 +78,7 @@ package struct MessageService: OperationService {
         }
         let name = former.address.channel
         guard let channel = try await messageRules(caller).channel(name, in: caller.tenant) else {
-            throw .noSuch("channel", name)
+            throw Problem.noSuch("channel", name)
         }
         if former.alert != nil, [.pagerduty, .alertmanager].contains(channel.type) {
             throw Problems.messages.alertNotRepeatable(name)
@@ -157,7 +157,7 @@ package struct MessageService: OperationService {
         try await editor.tenancy.requireTenant(of: caller)
         var silence = Silence(subject: subject)
         guard subject.utf8.count <= 1_000, !silence.selector.included.isEmpty else {
-            throw .field("subject", Problems.messages.silenceSubjectWrong())
+            throw Problem.field("subject", Problems.messages.silenceSubjectWrong())
         }
         if subject.contains(",") || !silence.selector.hasOnlyPrefixes {
             try editor.requireSupport(for: .jobSelectors)
@@ -179,7 +179,7 @@ package struct MessageService: OperationService {
         _ caller: Caller
     ) async throws -> Silence {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
-            throw .field("for", Problems.messages.silenceDurationInvalid())
+            throw Problem.field("for", Problems.messages.silenceDurationInvalid())
         }
         try await editor.requireCapacity(forSilences: 1, in: caller.tenant)
         var silence = about
@@ -198,7 +198,7 @@ package struct MessageService: OperationService {
         try caller.require(.silenceIncidents)
         let all = try await messageLog.silences(at: clock.now)
         guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
-            throw .noSuch("silence", id.shownAsID)
+            throw Problem.noSuch("silence", id.shownAsID)
         }
         try await ledger.post(audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))])
         return silence

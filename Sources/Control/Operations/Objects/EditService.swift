@@ -2,7 +2,7 @@
 
 package import API
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 /// Performs the edits of one command together.
 package struct EditService: OperationService {
@@ -19,12 +19,12 @@ package struct EditService: OperationService {
     ) async throws -> [WrittenObject] {
         let repeated = Dictionary(grouping: items, by: \.title).filter { $1.count > 1 }.keys
         guard repeated.isEmpty else {
-            throw .field("items", Problems.manifests.namedTwice(repeated.sorted()))
+            throw Problem.field("items", Problems.manifests.namedTwice(repeated.sorted()))
         }
         var updates: [ObjectUpdate] = []
         for (index, item) in items.enumerated() {
             do { updates.append(try await update(item, as: caller)) } catch {
-                throw error.rebased(from: "#", to: "#/items/\(index)")
+                throw error.problem.rebased(from: "#", to: "#/items/\(index)")
             }
         }
         return try await editor.update(all: updates, as: caller, intent)
@@ -78,7 +78,7 @@ package struct EditService: OperationService {
             )
         case (.job, nil, false, nil, let resume?) where resume.start == nil:
             return try pauses.resuming(name, from: resume.reason, expectation, as: caller)
-        default: throw .invalid(Problems.edits.oneChangeNeeded(), at: "#")
+        default: throw Problem.invalid(Problems.edits.oneChangeNeeded(), at: "#")
         }
     }
 }

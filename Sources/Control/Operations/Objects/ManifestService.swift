@@ -44,7 +44,7 @@ package struct ManifestService: OperationService {
         _ intent: Intent = .once
     ) async throws -> AppliedManifests {
         try caller.require(.applyManifests)
-        guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
+        guard manifests.count <= Limits.manifestEntries else { throw Problem.noManifests }
         for manifest in manifests where caller.app != nil {
             guard Manifest.Subject(of: manifest) == .object(.job) else {
                 try caller.requireWholeTenant()
@@ -148,7 +148,7 @@ package struct ManifestService: OperationService {
                     diff: steps[0].diff,
                     warnings: steps[0].warnings
                 )
-            } catch { throw error.rebased(from: "#/items/0", to: "#") }
+            } catch { throw error.problem.rebased(from: "#/items/0", to: "#") }
         }
     }
 

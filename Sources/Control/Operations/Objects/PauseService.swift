@@ -47,7 +47,7 @@ package struct PauseService: OperationService {
             )
             return try await editor.update(update, as: caller, intent).record
         } catch {
-            throw error.rebased(from: "#/pause", to: "#")
+            throw error.problem.rebased(from: "#/pause", to: "#")
         }
     }
 
@@ -65,7 +65,7 @@ package struct PauseService: OperationService {
         }
         if let start, start > clock.now {
             guard let end, end > start else {
-                throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
+                throw Problem.field("until", Problems.starts.plannedPauseNeedsEnd(start))
             }
             try editor.requirePlannable(start, for: name)
         }

@@ -36,7 +36,7 @@ package struct BackfillOptions: Equatable, Sendable {
     package init(_ request: BackfillRequest) throws {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
-            throw .invalid(Problems.starts.backfillTimeInvalid(name), at: "#/\(name)")
+            throw Problem.invalid(Problems.starts.backfillTimeInvalid(name), at: "#/\(name)")
         }
         self.init(from: from, to: to, limit: request.limit, isAgain: request.isRerun)
         isParallel = request.isParallel
@@ -61,13 +61,16 @@ package struct BackfillOptions: Equatable, Sendable {
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws {
         guard from <= to else {
-            throw .invalid(Problems.starts.toBeforeFrom(to, from), at: "#/to")
+            throw Problem.invalid(Problems.starts.toBeforeFrom(to, from), at: "#/to")
         }
         guard to <= now else {
-            throw .invalid(Problems.starts.toInFuture(to, now), at: "#/to")
+            throw Problem.invalid(Problems.starts.toInFuture(to, now), at: "#/to")
         }
         guard limit.map((1...Self.maximumLimit).contains) ?? true else {
-            throw .invalid(Problems.starts.backfillLimitWrong(Self.maximumLimit), at: "#/limit")
+            throw Problem.invalid(
+                Problems.starts.backfillLimitWrong(Self.maximumLimit),
+                at: "#/limit"
+            )
         }
     }
 }

@@ -21,9 +21,11 @@ package struct MarkOptions: Equatable, Sendable {
 
     /// Throws if the state is not a successful one, the reason is too long, or a result is invalid.
     func check() throws {
-        guard state.isSuccessful else { throw .field("state", Problems.starts.markStateWrong()) }
+        guard state.isSuccessful else {
+            throw Problem.field("state", Problems.starts.markStateWrong())
+        }
         guard why.utf8.count <= Self.reasonBytes else {
-            throw .field("reason", Problems.starts.reasonTooLong())
+            throw Problem.field("reason", Problems.starts.reasonTooLong())
         }
         let forwarded = results.forwardedResults
         for (name, value) in results.sorted(by: { $0.key < $1.key }) {
@@ -31,7 +33,7 @@ package struct MarkOptions: Equatable, Sendable {
                 JobParameter().advice(on: value) == nil
             else {
                 let shown = name.truncated(to: 80).sanitized
-                throw .field("results", Problems.starts.markResultWrong(shown))
+                throw Problem.field("results", Problems.starts.markResultWrong(shown))
             }
         }
     }

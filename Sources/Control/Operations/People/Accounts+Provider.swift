@@ -64,11 +64,11 @@ extension Accounts {
                 secret = try await signIn(source, withAllRolesOf: provided, browser: browser)
                 break
             } catch {
-                guard [.quota, .conflict].contains(error.kind),
-                    let tenant = error.extra["tenant"]?.string,
+                guard [.quota, .conflict].contains(error.problem.kind),
+                    let tenant = error.problem.extra["tenant"]?.string,
                     provided.roles.removeValue(forKey: tenant) != nil
                 else { throw error }
-                refusals.append((tenant, error))
+                refusals.append((tenant, error.problem))
             }
         }
         guard let first = refusals.first else { return secret }
@@ -106,7 +106,7 @@ extension Accounts {
         }
         do {
             return try await open(as: name)
-        } catch  where error.kind == .nameTaken {
+        } catch  where error.problem.kind == .nameTaken {
             // The suffix is random, so that this name cannot be squatted as well.
             return try await open(as: "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))")
         }

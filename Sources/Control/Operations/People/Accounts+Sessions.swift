@@ -2,7 +2,7 @@
 
 package import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension Accounts {
     package static let sessionLifetime = Duration.seconds(14 * 86_400)

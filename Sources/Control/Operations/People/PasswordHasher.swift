@@ -16,7 +16,7 @@ actor PasswordHasher {
     /// Validates and hashes a password; length is the only rule (NIST SP 800-63B, 5.1.1.2).
     func hash(_ password: String) throws -> String {
         guard (10...256).contains(password.unicodeScalars.count) else {
-            throw .field("password", Problems.people.passwordLengthWrong())
+            throw Problem.field("password", Problems.people.passwordLengthWrong())
         }
         guard let hash = Password.hash(password) else {
             throw Problems.people.outOfMemory()

@@ -2,7 +2,7 @@
 
 internal import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension BackfillService {
     /// The most runs of one job that are read for one backfill.
@@ -36,7 +36,7 @@ extension BackfillService {
         guard let record = try await backfillRecord(id, in: caller.tenant),
             caller.sees(record.name),
             let progress = try await progress(of: record)
-        else { throw .noSuch("backfill", id.shownAsID) }
+        else { throw Problem.noSuch("backfill", id.shownAsID) }
         return progress
     }
 

@@ -73,7 +73,7 @@ package struct BackfillService: OperationService {
         try expectation.check(record)
         try await runs.requireApprover(before: [record], caller)
         guard !options.isParallel || !job.spec.flow.isSerial else {
-            throw .field("parallel", Problems.starts.parallelOfSerial(name))
+            throw Problem.field("parallel", Problems.starts.parallelOfSerial(name))
         }
         let timeline = try await timeline(of: record, job)
         let (times, next) = try options.scheduledTimes(of: record.key.name, along: timeline)
@@ -176,7 +176,7 @@ package struct BackfillService: OperationService {
         if let id = options.continued {
             let record = try await backfillRecord(id, in: job.key.tenant)
             guard record?.job == job.uid, record?.cancelledBy == nil else {
-                throw .field("continues", Problems.starts.backfillNotContinued(id.shownAsID))
+                throw Problem.field("continues", Problems.starts.backfillNotContinued(id.shownAsID))
             }
             return id
         }

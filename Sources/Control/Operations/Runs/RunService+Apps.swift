@@ -33,7 +33,7 @@ extension RunService {
             try await requireNoForeignJob(before: record, job.spec, caller)
             return try await enqueue(record, job, parameters, as: caller, id)
         } catch {
-            if error.isTransient { throw error }
+            if error.problem.isTransient { throw error }
             let first = try await store.recordedStart(
                 of: id,
                 author: caller.name
@@ -77,7 +77,7 @@ extension RunService {
     /// Reads a job that the caller's app runs, without revealing which other jobs exist.
     private func jobOfApp(_ name: String, _ caller: Caller) async throws -> ObjectRecord {
         guard ObjectKey.isValid(name: name) else {
-            throw .invalid(Problems.starts.startNameInvalid(), at: "#/job")
+            throw Problem.invalid(Problems.starts.startNameInvalid(), at: "#/job")
         }
         guard let app = caller.app else {
             try caller.require(.startJob)
@@ -87,7 +87,7 @@ extension RunService {
         do {
             let record = try await editor.record(caller.job(name), orRenamedBy: app)
             if record.salvagedJob?.spec.task.app == app { return record }
-        } catch  where error.kind == .notFound {}
+        } catch  where error.problem.kind == .notFound {}
         throw Problems.timers.timersOutsideApp(app, name)
     }
 }

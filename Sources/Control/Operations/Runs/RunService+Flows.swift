@@ -60,7 +60,7 @@ extension RunService {
             throw Problems.starts.onlyApproversDecide(task.approvers.map(\.sanitized))
         }
         guard reason.utf8.count <= 1_000 else {
-            throw .field("reason", Problems.starts.reasonTooLong())
+            throw Problem.field("reason", Problems.starts.reasonTooLong())
         }
         let endings = Reasons.endings
         let decision =

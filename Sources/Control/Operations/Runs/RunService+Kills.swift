@@ -81,7 +81,7 @@ extension RunService {
     package func run(_ id: RunID, of caller: Caller) async throws -> RunRecord {
         guard let run = try await editor.tenancy.run(id, of: caller.tenant),
             caller.filter.admits(run.name.name)
-        else { throw .noSuchRun(id) }
+        else { throw Problem.noSuchRun(id) }
         return run
     }
 }

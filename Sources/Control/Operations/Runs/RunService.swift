@@ -88,7 +88,7 @@ package struct RunService: OperationService {
             // Each job stores the parameters, and one commit may write them for every job.
             guard seen.count * parameters.byteCount <= Limits.chainParameterBytes else {
                 let reason = Problems.starts.parametersTooLargeForChain(Limits.chainParameterBytes)
-                throw .invalid(reason, at: "#/parameters")
+                throw Problem.invalid(reason, at: "#/parameters")
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
@@ -98,7 +98,7 @@ package struct RunService: OperationService {
                 }
                 guard let advice = declared.advice(on: value) else { continue }
                 let reason = Problems.starts.followerRefusesParameter(parameter, name, advice)
-                throw .invalid(reason, at: "#/parameters/\(parameter)")
+                throw Problem.invalid(reason, at: "#/parameters/\(parameter)")
             }
         }
     }

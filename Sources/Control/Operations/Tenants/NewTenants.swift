@@ -1,7 +1,7 @@
 // Tracks which tenants a request creates.
 
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
 
 /// Observes the tenants that operations are about to create, and can forbid their creation.
 ///

@@ -2,7 +2,7 @@
 
 internal import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 extension TenantService {
     /// Removes the caller's tenant and all it owns, so a later tenant with that name starts empty.
@@ -52,7 +52,7 @@ extension TenantService {
                 _ = try await editor.commit(edits, as: caller, posting: writes)
             } catch {
                 // One of the objects was deleted concurrently.
-                throw error.kind == .notFound ? Problem.concurrentChange : error
+                throw error.problem.kind == .notFound ? Problem.concurrentChange : error
             }
         }
     }

@@ -38,7 +38,7 @@ struct TenantSweep {
             }
             let end = try await TenantRemoval(endingIn: store)
             try await commit([.put(removalKey, JSON.bytes(end.value))], of: .removal)
-        } catch  where error == Self.finishedElsewhere {}
+        } catch  where error.problem == Self.finishedElsewhere {}
     }
 
     private func clear(_ kind: LedgerKind, jobs: [String]) async throws {

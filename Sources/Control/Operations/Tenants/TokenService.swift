@@ -84,7 +84,7 @@ package struct TokenService: OperationService {
                 let realID = TokenScope.id(of: named.key.name)
                 throw Problems.people.tokenNamedByName(id.sanitized, realID)
             }
-            throw .noSuch("token", id.sanitized)
+            throw Problem.noSuch("token", id.sanitized)
         }
         return try await editor.change(Editor.delete(record), as: caller, .once)
     }

@@ -224,7 +224,7 @@ extension Caller {
 
     /// Returns `user`, or throws "not found" if it is `nil` or hidden from this caller.
     fileprivate func visible(_ user: User?, _ name: String) throws -> User {
-        guard let user, canSee(user) else { throw .noUser(name) }
+        guard let user, canSee(user) else { throw Problem.noUser(name) }
         return user
     }
 

@@ -111,7 +111,7 @@ package struct HookDelivery: Sendable {
             }
             guard let key else { throw problems.hookValueMissing(hook.keyPart?.text ?? "") }
             return .accepted(setting(data, as: key, by: hook, of: spec), key)
-        } catch { return .refused(error, key ?? fallbackKey) }
+        } catch { return .refused(error.problem, key ?? fallbackKey) }
     }
 
     /// A failed timer that stores this refused request for a retry; `nil` if it is too large.
@@ -197,7 +197,7 @@ package struct HookDelivery: Sendable {
                     wider.advice(on: value) == nil
                     ? problems.hookParameterNotOneLine(name)
                     : problems.hookParameterInvalid(name, advice)
-                throw Problem(error.kind, reason, hint: reason.text, errors: error.errors)
+                throw Problem(error.problem.kind, reason, hint: reason.text, errors: error.errors)
             }
             throw error
         }

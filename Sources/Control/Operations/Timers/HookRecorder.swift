@@ -73,7 +73,7 @@ package actor HookRecorder {
         let failure = await RejectionService.failure(within: Self.timeout) { [self] in
             try await writes.submit((), taking: CommitShare(0), for: job) { callers in
                 var result = Result<Void, Problem>.success(())
-                do { try await self.write(job) } catch { result = .failure(error) }
+                do { try await self.write(job) } catch { result = .failure(error.problem) }
                 return callers.map { result }
             }.get()
         }

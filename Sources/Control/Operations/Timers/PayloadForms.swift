@@ -4,7 +4,7 @@ internal import Documents
 internal import Gossip
 internal import LockLease
 internal import Manifests
-package import Vocabulary
+internal import Vocabulary
 
 /// How the JSON of a timer's payload reaches its task.
 enum PayloadForm: String, Sendable {

@@ -115,7 +115,7 @@ final class TimerBatcher: OperationService {
     ) async -> [Result] {
         var capacity: Int
         do { capacity = try await self.capacity(of: key.tenant) ?? .max } catch {
-            return requests.map { _ in .failure(error) }
+            return requests.map { _ in .failure(error.problem) }
         }
         let outcomes = await BatchSplit(requests).finish { part throws(StoreError) in
             let changes = Array(part.joined())

@@ -29,7 +29,7 @@ extension LeaseStore {
                     totals.reduce(0, { $0 + $1.0 }) >= quota, let (_, job) = totals.max(by: <)
                 else { continue }
                 full[job] = quota
-            } catch  where error.kind != .unavailable {
+            } catch  where error.problem.kind != .unavailable {
                 // One unreadable tenant must not hide the problems of all the others.
             }
         }

@@ -39,9 +39,9 @@ extension TimerRequest {
             // Clamp to 1970: earlier times are equally overdue, and some would not fit in a backup.
             return .at(max(instant, .epoch))
         case (nil, let delay?) where delay <= Self.maximumDelay: return .after(delay)
-        case (nil, nil), (_?, _?): throw .field("in", Problems.timers.timerTimeNeeded())
+        case (nil, nil), (_?, _?): throw Problem.field("in", Problems.timers.timerTimeNeeded())
         case (_?, nil), (nil, _?):
-            throw .field(at == nil ? "in" : "at", Problems.timers.timerTooFar())
+            throw Problem.field(at == nil ? "in" : "at", Problems.timers.timerTooFar())
         }
     }
 
@@ -56,13 +56,13 @@ extension TimerRequest {
         switch latest {
         case nil: break
         case _? where !setting.replaces:
-            throw .field("not_after", Problems.timers.latestNeedsReplace())
+            throw Problem.field("not_after", Problems.timers.latestNeedsReplace())
         case .at(let instant)?: setting.latest = .at(max(instant, .epoch))
         case .after(let delay)?: setting.latest = .after(min(delay, Self.maximumDelay))
         }
         if let payload, payload != .null {
             guard spec.takesPayload else {
-                throw .field("payload", Problems.timers.payloadNotAccepted(context.job))
+                throw Problem.field("payload", Problems.timers.payloadNotAccepted(context.job))
             }
             setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
         }
@@ -82,7 +82,7 @@ extension TimerRequest {
         }
         let size = setting.data.byteCount
         guard size > TimerData.byteLimit else { return setting }
-        throw .field("payload", Problems.timers.timerTooLarge(size, TimerData.byteLimit))
+        throw Problem.field("payload", Problems.timers.timerTooLarge(size, TimerData.byteLimit))
     }
 }
 
@@ -124,7 +124,7 @@ extension TimerItem {
             (unused.at, unused.delay) = (nil, nil)
         }
         if unused != TimerRequest(), let field = unused.value.object?.keys.min() {
-            throw .field(field, Problems.timers.fieldOnlyForSet())
+            throw Problem.field(field, Problems.timers.fieldOnlyForSet())
         }
         change.expectedState = expectedState?.known
         return change
@@ -134,10 +134,10 @@ extension TimerItem {
 extension JobSpec {
     fileprivate func group(named name: String) throws -> TimerKey {
         guard timers?.groupLimit != nil else {
-            throw .field("group", Reasons.jobs.groupNeedsLimit())
+            throw Problem.field("group", Reasons.jobs.groupNeedsLimit())
         }
         guard let group = TimerKey(checking: name) else {
-            throw .field("group", Problems.timers.groupInvalid(TimerKey.byteLimit))
+            throw Problem.field("group", Problems.timers.groupInvalid(TimerKey.byteLimit))
         }
         return group
     }
@@ -146,7 +146,7 @@ extension JobSpec {
 extension TimerKey {
     init(given text: String) throws {
         guard let key = Self(checking: text) else {
-            throw .field("key", Problems.timers.timerKeyInvalid(Self.byteLimit))
+            throw Problem.field("key", Problems.timers.timerKeyInvalid(Self.byteLimit))
         }
         self = key
     }

@@ -58,9 +58,11 @@ extension TimerService {
             timer = try await commit(delivery, to: name, &progress)
         } catch {
             if let progress {
-                var problem = error
-                if error.kind == .unavailable, case .accepted(_, let key) = progress.evaluation {
-                    problem = Problems.timers.deliveryUnconfirmed(key.text, error.reason)
+                var problem = error.problem
+                if error.problem.kind == .unavailable,
+                    case .accepted(_, let key) = progress.evaluation
+                {
+                    problem = Problems.timers.deliveryUnconfirmed(key.text, error.problem.reason)
                 }
                 await recordLoss(
                     problem,
@@ -69,8 +71,8 @@ extension TimerService {
                     isVerified: progress.evaluation != nil
                 )
             }
-            throw [.notFound, .conflict].contains(error.kind)
-                ? Problems.timers.noSuchHook() : error.forSender
+            throw [.notFound, .conflict].contains(error.problem.kind)
+                ? Problems.timers.noSuchHook() : error.problem.forSender
         }
         guard let progress else { throw Problems.timers.noSuchHook() }
         var view = HookView { $0.key = timer?.id.key.text }
@@ -198,7 +200,7 @@ extension TimerService {
         var secrets: [String] = []
         do {
             secrets = try await readSecrets(hook).compactMap(\.self)
-        } catch { delivery.failure = error }
+        } catch { delivery.failure = error.problem }
         let verifier = HookVerifier(
             hook,
             secrets: secrets,

@@ -75,9 +75,9 @@ extension TimerService {
             }
         } catch {
             // The usual message speaks of a token.
-            let isForeign = error.reason.code == Problems.timers.timersOutsideApp.code
+            let isForeign = error.problem.reason.code == Problems.timers.timersOutsideApp.code
             let problem =
-                isForeign ? Problems.timers.outboxOutsideApp(caller.app ?? "", job) : error
+                isForeign ? Problems.timers.outboxOutsideApp(caller.app ?? "", job) : error.problem
             let reason = problem.detail.sanitized
             for index in indices {
                 results[index] = sent == nil ? .refused(reason) : .failed(reason)
@@ -132,7 +132,7 @@ extension TimerService {
                 changes.append((index, try rows[index].change(in: context)))
                 room[key, default: rowsPerKey] -= 1
             } catch {
-                refusals[index] = OutboxRow.Result(error)
+                refusals[index] = OutboxRow.Result(error.problem)
                 room[key] = 0
             }
         }

@@ -37,7 +37,7 @@ package struct TimerService: OperationService {
     ) async throws -> [TimerResponse] {
         if caller.role != .worker { try caller.require(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
-            throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
+            throw Problem.field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
         }
         let outdated = fleet.lacking(.exactPayloads)
         if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
@@ -75,7 +75,7 @@ package struct TimerService: OperationService {
                         requestToken: own,
                         isKeyed: requestToken != nil
                     )
-                } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
+                } catch { throw error.problem.rebased(from: "#", to: "#/items/\(index)") }
             }
             return changes
         }
@@ -205,7 +205,7 @@ package struct TimerService: OperationService {
             if owner == app || caller.role != .worker && owner?.lowercased() == app {
                 return record
             }
-        } catch  where error.kind == .notFound {}
+        } catch  where error.problem.kind == .notFound {}
         throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
     }
 }

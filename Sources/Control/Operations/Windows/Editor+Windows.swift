@@ -18,7 +18,7 @@ extension Editor {
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
     func requirePlannable(_ start: Instant, for subject: String) throws {
         guard start <= clock.now + .seconds(366 * 86_400) else {
-            throw .field("from", Problems.starts.plannedTooFar(start))
+            throw Problem.field("from", Problems.starts.plannedTooFar(start))
         }
         try requireSupport(for: .scheduledPauses, "a future start time", of: subject)
     }

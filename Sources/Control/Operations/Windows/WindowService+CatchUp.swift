@@ -26,7 +26,7 @@ extension WindowService {
             do {
                 let key = LedgerKind.window.key(entry.name)
                 try await ledger.replace(key, entry.value, by: rest?.encoded)
-            } catch  where error == .concurrentChange {}
+            } catch  where error.problem == .concurrentChange {}
         }
     }
 
@@ -120,7 +120,11 @@ extension WindowService {
                 } catch {
                     // A transient obstacle must not hide one that needs manual action.
                     if rest.catchUpFailure.map(Self.isTransient) != false {
-                        rest.catchUpFailure = Self.obstacle(error.reason, of: name, in: window)
+                        rest.catchUpFailure = Self.obstacle(
+                            error.problem.reason,
+                            of: name,
+                            in: window
+                        )
                     }
                 }
             }
@@ -144,7 +148,7 @@ private struct JobCatchUp: OperationService {
 
     /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
     private func requireWindow() async throws {
-        if try await ledger.bytes(window.key) == nil { throw .concurrentChange }
+        if try await ledger.bytes(window.key) == nil { throw Problem.concurrentChange }
     }
 
     /// Continues the chains that stopped at this downstream job because `window` had paused it.
@@ -159,7 +163,7 @@ private struct JobCatchUp: OperationService {
                 try await requireWindow()
                 do {
                     _ = try await windows.runs.retryChain(from: name, at: time, as: caller)
-                } catch  where error.reason.code == ChainActionView.overtakenCode {
+                } catch  where error.problem.reason.code == ChainActionView.overtakenCode {
                     // This needs manual action, but a later scheduled time may still have its data.
                     overtaken = overtaken ?? time
                 }

@@ -81,7 +81,7 @@ package struct WindowService: OperationService {
                 try await Ledger.retrying { try await commit(window, as: caller, intent) }
             }
         } catch {
-            throw error.kind == .tooLarge ? Problems.windows.tooLarge() : error
+            throw error.problem.kind == .tooLarge ? Problems.windows.tooLarge() : error
         }
     }
 
@@ -97,7 +97,7 @@ package struct WindowService: OperationService {
         try caller.require(.resumeJob)
         try caller.requireWholeTenant()
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
-            throw .noSuch("window", id.shownAsID)
+            throw Problem.noSuch("window", id.shownAsID)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
         for names in try await jobNames(of: window).slices(ofAtMost: 500) {
@@ -162,10 +162,10 @@ package struct WindowService: OperationService {
     private func beginning(of plan: WindowRequest, at moment: Instant) throws -> Instant {
         let start = max(plan.from ?? moment, moment + .milliseconds(1))
         guard start < plan.until else {
-            throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
+            throw Problem.field("until", Problems.starts.plannedPauseNeedsEnd(start))
         }
         guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
-            throw .field("until", Problems.windows.tooLong(MaintenanceWindow.dayLimit))
+            throw Problem.field("until", Problems.windows.tooLong(MaintenanceWindow.dayLimit))
         }
         try editor.requirePlannable(start, for: plan.jobs.joined(separator: ", "))
         return start
@@ -176,7 +176,7 @@ package struct WindowService: OperationService {
         toPauseBy window: inout MaintenanceWindow
     ) async throws -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
-            throw .field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
+            throw Problem.field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
         }
         let selector = window.selector
         try editor.requireSupport(for: selector, of: window.id)
@@ -239,7 +239,7 @@ package struct WindowService: OperationService {
                 }
                 if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
             }
-        } catch  where error.kind == .tooLarge && names.count > 1 {
+        } catch  where error.problem.kind == .tooLarge && names.count > 1 {
             try await release(names.prefix(names.count / 2), from: window, as: caller)
             try await release(names.dropFirst(names.count / 2), from: window, as: caller)
         }

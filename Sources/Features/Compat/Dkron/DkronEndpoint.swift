@@ -179,8 +179,8 @@ struct DkronRequest {
                 let leftOut = try await save(documents[location].withLowercaseNames).leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
                 lines.append("success create \(jobs[location].title)" + note)
-            } catch  where error.kind.status < 500 {
-                lines.append("fail create \(jobs[location].title): \(error.sentence)")
+            } catch  where error.problem.kind.status < 500 {
+                lines.append("fail create \(jobs[location].title): \(error.problem.sentence)")
             }
         }
         return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))

@@ -64,7 +64,7 @@ struct XXLJobEndpoint: Endpoint {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= 255,
             address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
-        else { throw .field(field, Problems.compat.executorAddressInvalid()) }
+        else { throw Problem.field(field, Problems.compat.executorAddressInvalid()) }
     }
 
     /// Unwraps a handler's exception from Java's wrapper, keeping its causes but no stack frames.
@@ -83,11 +83,11 @@ struct XXLJobEndpoint: Endpoint {
         let app = ForeignName.app(body.text("registryKey"))
         let address = body.text("registryValue")
         guard AppName.isValid(app) else {
-            throw .field("registryKey", Problems.compat.appNameInvalid(AppName.form))
+            throw Problem.field("registryKey", Problems.compat.appNameInvalid(AppName.form))
         }
         try Self.check(address, in: "registryValue")
         guard (token?.utf8.count ?? 0) <= 255 else {
-            throw .field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
+            throw Problem.field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
         try await member.registry.register(address, token: token, of: app, as: caller)
     }

@@ -25,7 +25,7 @@ extension XXLJobForms {
         let rows = try await rows()
         func named(_ id: String) throws -> (app: String, view: Value) {
             guard let row = rows.first(where: { $0.view.count("id") == Int(id) }) else {
-                throw .field("id", Problems.compat.noSuchGroup())
+                throw Problem.field("id", Problems.compat.noSuchGroup())
             }
             return row
         }
@@ -42,7 +42,7 @@ extension XXLJobForms {
             _ = try await groups()
         case "update":
             guard try named(form.text("id")).app == app else {
-                throw .field("appname", Problems.compat.groupRenamed())
+                throw Problem.field("appname", Problems.compat.groupRenamed())
             }
             try await saveGroup(of: app)
         case "remove", "delete":
@@ -65,10 +65,10 @@ extension XXLJobForms {
         group.title = form.text("title")
         try caller.require(.editJob)
         guard AppName.isValid(app), group.name.utf8.count <= 255 else {
-            throw .field("appname", Problems.compat.appNameNeeded(AppName.form))
+            throw Problem.field("appname", Problems.compat.appNameNeeded(AppName.form))
         }
         guard group.title.utf8.count <= 255 else {
-            throw .field("title", Problems.compat.accessTokenTooLong())
+            throw Problem.field("title", Problems.compat.accessTokenTooLong())
         }
         if hasManualAddresses {
             let list = form.text("addressList")
@@ -78,7 +78,7 @@ extension XXLJobForms {
                 try XXLJobEndpoint.check(address, in: "addressList")
                 // Reject credentials in the address, because every reader could see them.
                 guard ForeignURL(address).userInfo == nil else {
-                    throw .field("addressList", Problems.compat.executorAddressInvalid())
+                    throw Problem.field("addressList", Problems.compat.executorAddressInvalid())
                 }
             }
         }

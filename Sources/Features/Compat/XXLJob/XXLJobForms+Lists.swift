@@ -142,7 +142,7 @@ extension XXLJobForms {
             return schedule?.previous(before: .endOfTime)
         }
         guard ends.count == 2 else {
-            throw .field("filterTime", Problems.compat.filterTimeInvalid())
+            throw Problem.field("filterTime", Problems.compat.filterTimeInvalid())
         }
         return (ends[0], ends[1] + .milliseconds(999))
     }

@@ -162,10 +162,10 @@ struct XXLJobForms: Sendable {
     private func put(_ form: Value, over entry: Entry?) async throws -> [String] {
         let group = Int(form.text("jobGroup"))
         guard let app = try await groups().first(where: { $0.value == group })?.key else {
-            throw .field("jobGroup", Problems.compat.noSuchGroup())
+            throw Problem.field("jobGroup", Problems.compat.noSuchGroup())
         }
         guard form.text("childJobId").isEmpty else {
-            throw .field("childJobId", Problems.compat.childJobsUnsupported())
+            throw Problem.field("childJobId", Problems.compat.childJobsUnsupported())
         }
         var job = XXLJob.translate(form, app: app)
         // XXL-JOB ignores unknown form fields, and most forms include an alarm address.
