@@ -9,7 +9,7 @@ internal import Vocabulary
 /// Works out from the records of runs when each job stood badly, without the product's rules.
 struct AlertChecker {
     /// A stretch in which a job stood badly.
-    private struct Spell {
+    private struct FailingPeriod {
         let from: Instant
         var until: Instant?
         /// The newest failure.
@@ -17,11 +17,11 @@ struct AlertChecker {
     }
 
     /// After so long in a calm world everything has been told: an alert waits five minutes at most.
-    static let patience = Int64.minutes(7)
+    static let settlingTime = Int64.minutes(7)
 
     private let alerting: Alerting
     private let world: World
-    private var spells: [Incident.Topic: [Spell]] = [:]
+    private var failingPeriods: [Incident.Topic: [FailingPeriod]] = [:]
     /// The runs that another attempt has followed.
     private var retried: Set<RunID> = []
     /// The runs that have ended twice, because a late report replaced their loss.
@@ -60,30 +60,32 @@ struct AlertChecker {
 
     private mutating func fail(_ run: RunRecord, at time: Instant) {
         let topic = run.topic(run.state == .lost ? .lost : .failed)
-        guard var spell = spells[topic]?.last, spell.until == nil else {
-            return spells[topic, default: []].append(Spell(from: time, run: run))
+        guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil else {
+            return failingPeriods[topic, default: []].append(FailingPeriod(from: time, run: run))
         }
-        if run.fence > spell.run.fence { spell.run = run }
-        spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]
+        if run.fence > failingPeriod.run.fence { failingPeriod.run = run }
+        failingPeriods[topic] = (failingPeriods[topic]?.dropLast() ?? []) + [failingPeriod]
     }
 
     /// Ends the spell that consists of nothing but the loss of `run`, which had another outcome.
     private mutating func withdrawLoss(of run: RunRecord) {
         let topic = run.topic(.lost)
-        guard var spell = spells[topic]?.last, spell.until == nil, spell.run.id == run.id,
-            spell.from == run.finishedAt, run.state != .lost, !run.state.isSuccessful
+        guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil,
+            failingPeriod.run.id == run.id,
+            failingPeriod.from == run.finishedAt, run.state != .lost, !run.state.isSuccessful
         else { return }
-        spell.until = run.finishedAt
-        spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]
+        failingPeriod.until = run.finishedAt
+        failingPeriods[topic] = (failingPeriods[topic]?.dropLast() ?? []) + [failingPeriod]
     }
 
     private mutating func succeed(_ run: RunRecord, at time: Instant) {
         for topic in [run.topic(.failed), run.topic(.lost)] {
-            guard var spell = spells[topic]?.last, spell.until == nil, run.fence >= spell.run.fence,
-                !run.cause.isShard || run.key.scheduledTime >= spell.run.key.scheduledTime
+            guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil,
+                run.fence >= failingPeriod.run.fence,
+                !run.cause.isShard || run.key.scheduledTime >= failingPeriod.run.key.scheduledTime
             else { continue }
-            spell.until = time
-            spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]
+            failingPeriod.until = time
+            failingPeriods[topic] = (failingPeriods[topic]?.dropLast() ?? []) + [failingPeriod]
         }
     }
 
@@ -100,7 +102,7 @@ struct AlertChecker {
     /// In a calm world: the list has exactly what is wrong, and the hook's last word is true.
     func checkStanding(isHealed: Bool = false) {
         let now = world.now
-        let since = now - Self.patience
+        let since = now - Self.settlingTime
         let isCalm =
             world.evidence.isCalmForAll(since, now) && alerting.badUntil < since
             && world.nodes.allSatisfy { $0.isUp && world.evidence.isCalm($0.index, since, now) }
@@ -114,7 +116,7 @@ struct AlertChecker {
             }
         ) { $1 }
         checkWaits(list)
-        for topic in Set(spells.keys).union(list.keys).union(words.keys).sorted(by: {
+        for topic in Set(failingPeriods.keys).union(list.keys).union(words.keys).sorted(by: {
             "\($0)" < "\($1)"
         }) where topic.kind != .storeTrouble {
             let incident = list[topic]
@@ -167,7 +169,7 @@ struct AlertChecker {
     }
 
     private func lastChange(of topic: Incident.Topic) -> Int64 {
-        spells[topic]?.last.map { world.time(of: $0.until ?? $0.from) } ?? 0
+        failingPeriods[topic]?.last.map { world.time(of: $0.until ?? $0.from) } ?? 0
     }
 
     private func check(_ topic: Incident.Topic, _ incident: Incident?, isTold: Bool) {
@@ -177,10 +179,10 @@ struct AlertChecker {
             return
         }
         guard world.job(key) != nil else { return }
-        if let spell = spells[topic]?.last, spell.until == nil {
+        if let failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil {
             if incident == nil || incident?.healthySince != nil {
                 report("A1", topic.subject, at: now, "is \(topic.kind), and not in the list")
-            } else if lasted > Self.patience, !isTold {
+            } else if lasted > Self.settlingTime, !isTold {
                 report("A2", topic.subject, at: now, "is \(topic.kind), and nobody was told")
             }
         } else if let incident, incident.healthySince == nil || lasted > .minutes(61) {
@@ -218,7 +220,7 @@ struct AlertChecker {
             {
                 report("A5", alert.subject, at: time, "is told as \(alert.kind), and was retried")
             }
-            let ends = (spells[topic] ?? []).compactMap(\.until)
+            let ends = (failingPeriods[topic] ?? []).compactMap(\.until)
             if alert.ending == .recovered,
                 !ends.contains(where: { $0 >= alert.since ?? .epoch && world.time(of: $0) <= time })
             {

@@ -9,7 +9,7 @@ internal import Vocabulary
 /// The world outside the notifiers: policies, providers with their weather, and the events.
 final class Alerting {
     /// How a provider treats requests.
-    enum Weather: CaseIterable {
+    enum ProviderState: CaseIterable {
         case takes, refuses, isBusy
         /// It takes them, and no answer comes.
         case swallows
@@ -37,7 +37,7 @@ final class Alerting {
     /// When notifiers have begun.
     var shifts: [Int64] = []
     var comparisons = 0
-    private var weather: [String: Weather] = [:]
+    private var providerState: [String: ProviderState] = [:]
     /// The node whose network is closed.
     private var closed: Int?
 
@@ -59,10 +59,10 @@ final class Alerting {
             world.judge == nil ? ["when": kinds] : ["when": kinds, "late_by": "15m"]
         add(.policy, "tools", policy.with(["channel": .string(Self.hook), "escalate": escalation]))
         add(.policy, "people", policy.with(["channel": "chat"]))
-        if world.setup.has(.alerts) { changeWeather() }
+        if world.setup.has(.alerts) { changeProviderState() }
     }
 
-    private func changeWeather() {
+    private func changeProviderState() {
         world.after(world.draw(.minutes(2)...Int64.minutes(25)), "weather") { [unowned self] in
             guard !world.evidence.isHealing else { return }
             let length = world.skewed(.seconds(5)...Int64.minutes(12))
@@ -70,14 +70,16 @@ final class Alerting {
             if world.happens(25) {
                 closed = world.draw(0...world.nodes.count - 1)
             } else {
-                weather[name] = world.pick(Weather.allCases)
+                providerState[name] = world.pick(ProviderState.allCases)
             }
             if closed != nil || name == Self.hook { badUntil = world.now + length }
-            world.say("channels: \(weather[name] ?? .takes) at \(name), closed: \(closed ?? -1)")
+            world.logLine(
+                "channels: \(providerState[name] ?? .takes) at \(name), closed: \(closed ?? -1)"
+            )
             world.after(length, "weather") { [unowned self] in
-                weather = [:]
+                providerState = [:]
                 closed = nil
-                changeWeather()
+                changeProviderState()
             }
         }
     }
@@ -93,15 +95,17 @@ final class Alerting {
     /// Carries a request to its provider; answers what comes back, and after how long.
     func request(_ message: Message, from node: Int) -> (attempt: Attempt, after: Int64) {
         guard closed != node else { return (.hostFailure(.later, "no route"), 1) }
-        let weather = weather[message.address.channel] ?? .takes
-        if weather == .takes || weather == .swallows {
+        let providerState = providerState[message.address.channel] ?? .takes
+        if providerState == .takes || providerState == .swallows {
             arrivals.append(
                 Arrival(at: world.now, channel: message.address.channel, message: message)
             )
             world.mix(StableHash.of(message.id))
-            world.say("\(message.address.channel) gets \(message.document.title) from n\(node + 1)")
+            world.logLine(
+                "\(message.address.channel) gets \(message.document.title) from n\(node + 1)"
+            )
         }
-        switch weather {
+        switch providerState {
         case .takes: return (Attempt(.sent, "200"), world.draw(5...300))
         case .isBusy: return (Attempt(.later, "503"), world.draw(5...300))
         case .swallows, .hangs: return (Attempt(.unknown, "no answer"), .seconds(20))
@@ -114,10 +118,10 @@ final class Alerting {
 
     /// Lets what is on its way arrive, and checks all that has.
     func finish() {
-        weather = [:]
+        providerState = [:]
         closed = nil
         badUntil = min(badUntil, world.now)
-        world.run(until: world.now + AlertChecker.patience + .minutes(1))
+        world.run(until: world.now + AlertChecker.settlingTime + .minutes(1))
         let checker = AlertChecker(self)
         checker.checkStanding(isHealed: true)
         checker.checkArrivals()

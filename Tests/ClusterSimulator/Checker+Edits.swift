@@ -10,7 +10,7 @@ extension Checker {
     ///
     /// Goes by true time and by the text of the schedule alone: from when on an edit says that it
     /// holds is what may be wrong.
-    func checkLaw(_ account: Account) {
+    func checkLaw(_ account: JobEvidence) {
         guard evidence.rollbacks == 0 else { return }
         for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
             let instant = run.key.scheduledTime

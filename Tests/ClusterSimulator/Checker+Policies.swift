@@ -9,7 +9,7 @@ internal import Vocabulary
 extension Checker {
     // MARK: Skips (I17)
 
-    func checkSkips(_ account: Account, _ targets: [Target]) {
+    func checkSkips(_ account: JobEvidence, _ targets: [Target]) {
         for skip in account.skips {
             let covered = targets.filter { skip.from < $0.instant && $0.instant <= skip.through }
             let owed = covered.count(where: \.isOwed)
@@ -37,7 +37,7 @@ extension Checker {
     private func fault(
         of reason: SkipReason,
         for target: Target,
-        _ account: Account,
+        _ account: JobEvidence,
         _ targets: [Target]
     ) -> String? {
         // A later edit may have changed the policy by the time of the claim.
@@ -107,7 +107,7 @@ extension Checker {
     /// from a quarter of a second to two.
     var bound: Int64 { world.setup.troubles.isEmpty ? 3_000 : 9_000 }
 
-    func checkPunctuality(_ account: Account, _ targets: [Target]) {
+    func checkPunctuality(_ account: JobEvidence, _ targets: [Target]) {
         let moves = inspector.moves[account.uid] ?? []
         var place = 0
         for target in targets where target.isOwed && !target.isPaused {
@@ -128,7 +128,7 @@ extension Checker {
     }
 
     /// Whether an edit, or a pause and what it left behind, may hold the job up.
-    private func isBusy(_ account: Account, _ at: Int64) -> Bool {
+    private func isBusy(_ account: JobEvidence, _ at: Int64) -> Bool {
         let lately = account.edits.contains {
             $0.committedAt > at - 15_000 && $0.committedAt < at + 15_000
         }
@@ -141,7 +141,7 @@ extension Checker {
         return lately || paused
     }
 
-    func checkCursor(_ account: Account, _ targets: [Target]) {
+    func checkCursor(_ account: JobEvidence, _ targets: [Target]) {
         guard let job = account.edits.last?.job, let cursor = account.cursor,
             !job.isPaused(at: end), job.pause == nil, !eligible(job.spec).isEmpty
         else { return }

@@ -6,7 +6,7 @@ extension Checker {
     /// The starts that `spec` asks for in `(after, through]`, in milliseconds since 1970.
     ///
     /// Each scheduled time has one delay, whatever was edited, and so cannot be due twice.
-    func due(_ spec: JobSpec, of account: Account, after: Int64, through: Int64) -> [Int64] {
+    func due(_ spec: JobSpec, of account: JobEvidence, after: Int64, through: Int64) -> [Int64] {
         let longest = account.edits.map { $0.job?.spec.rules.jitter.milliseconds ?? 0 }.max() ?? 0
         return times(of: spec, after: after - longest, through: through)
             .filter { isAllowed($0, by: spec.rules) }
@@ -32,7 +32,7 @@ extension Checker {
     }
 
     /// `nil` for a time that had passed when the jitter was edited, and was not scheduled then.
-    private func start(of time: Int64, _ spec: JobSpec, _ account: Account) -> Int64? {
+    private func start(of time: Int64, _ spec: JobSpec, _ account: JobEvidence) -> Int64? {
         func delayed(by rules: ScheduleRules) -> Int64 {
             let span = UInt64(max(1, rules.jitter.milliseconds))
             return time + Int64(StableHash.of("\(account.uid.text)\0jitter") % span)

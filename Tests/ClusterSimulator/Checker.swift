@@ -20,7 +20,7 @@ struct Checker {
     }
 
     /// A stretch of a job's life under one edit.
-    private struct Reign {
+    private struct EditPeriod {
         let spec: JobSpec
         let pause: Pause?
         let from: Instant
@@ -51,7 +51,7 @@ struct Checker {
         for record in records { rows[record.key.job, default: []].append(record) }
         let waiting = model.waiting
         for uid in inspector.edits.keys.sorted() {
-            let account = Account(
+            let account = JobEvidence(
                 uid: uid,
                 edits: inspector.edits[uid] ?? [],
                 runs: rows[uid] ?? [],
@@ -79,7 +79,7 @@ struct Checker {
     }
 
     /// All that is known of one job.
-    struct Account {
+    struct JobEvidence {
         let uid: UID
         let edits: [Inspector.Edit]
         let runs: [RunRecord]
@@ -92,48 +92,53 @@ struct Checker {
 
     // MARK: What was due
 
-    func targets(of account: Account, from created: Instant) -> [Target] {
+    func targets(of account: JobEvidence, from created: Instant) -> [Target] {
         var found: [Instant: Target] = [:]
-        for (index, reign) in reigns(of: account.edits, from: created).enumerated() {
+        for (index, editPeriod) in editPeriods(of: account.edits, from: created).enumerated() {
             // Around its own end an edit may have been followed a little longer.
-            let through = min(end, doubtful(account.edits, index + 1)?.to ?? reign.to)
+            let through = min(end, doubtful(account.edits, index + 1)?.to ?? editPeriod.to)
             let due = due(
-                reign.spec,
+                editPeriod.spec,
                 of: account,
-                after: reign.from.unixMilliseconds,
-                through: max(through, reign.to).unixMilliseconds
+                after: editPeriod.from.unixMilliseconds,
+                through: max(through, editPeriod.to).unixMilliseconds
             )
             for milliseconds in due {
                 let instant = Instant(unixMilliseconds: milliseconds)
                 guard instant <= end else { break }
-                let isOwed = instant <= reign.to && !isDoubtful(instant, account.edits)
+                let isOwed = instant <= editPeriod.to && !isDoubtful(instant, account.edits)
                 if let other = found[instant], other.isOwed, !isOwed { continue }
                 let isPaused =
-                    reign.pause.map {
+                    editPeriod.pause.map {
                         $0.since < instant && instant <= ($0.until ?? .endOfTime)
                     } ?? false
                 found[instant] = Target(
                     instant: instant,
                     isOwed: isOwed,
                     isPaused: isPaused,
-                    spec: reign.spec
+                    spec: editPeriod.spec
                 )
             }
         }
         return found.values.sorted { $0.instant < $1.instant }
     }
 
-    private func reigns(of edits: [Inspector.Edit], from created: Instant) -> [Reign] {
-        var reigns: [Reign] = []
+    private func editPeriods(of edits: [Inspector.Edit], from created: Instant) -> [EditPeriod] {
+        var editPeriods: [EditPeriod] = []
         for (index, edit) in edits.enumerated() {
             guard let job = edit.job else { continue }
             let from = index == 0 ? created : edit.declaredAt
             let to = index + 1 < edits.count ? edits[index + 1].declaredAt : .endOfTime
-            reigns.append(
-                Reign(spec: job.spec, pause: job.pause, from: max(from, created), to: min(to, end))
+            editPeriods.append(
+                EditPeriod(
+                    spec: job.spec,
+                    pause: job.pause,
+                    from: max(from, created),
+                    to: min(to, end)
+                )
             )
         }
-        return reigns
+        return editPeriods
     }
 
     /// Around the edit of that number: claims under the one before may have gone ahead of it.
@@ -160,7 +165,7 @@ struct Checker {
 
     // MARK: Verdicts (I10, I11)
 
-    private func checkVerdicts(_ account: Account, _ targets: [Target]) {
+    private func checkVerdicts(_ account: JobEvidence, _ targets: [Target]) {
         guard let cursor = account.cursor, let created = account.edits.first?.createdAt else {
             return
         }
@@ -195,7 +200,7 @@ struct Checker {
     }
 
     /// Nothing runs that no edit, person or earlier attempt has asked for.
-    private func checkOrigins(_ account: Account, _ targets: [Target]) {
+    private func checkOrigins(_ account: JobEvidence, _ targets: [Target]) {
         let due = Set(targets.map(\.instant))
         let attempts = Dictionary(
             account.runs.map { ($0.key, $0) },
@@ -232,7 +237,7 @@ struct Checker {
         }
     }
 
-    private func checkEdits(_ account: Account) {
+    private func checkEdits(_ account: JobEvidence) {
         guard let last = account.edits.last(where: \.isAcknowledged) else { return }
         let record = model.object(last.key)
         if record.map({ $0.revision < last.revision }) ?? true {

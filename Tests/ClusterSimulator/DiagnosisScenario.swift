@@ -70,9 +70,9 @@ package struct DiagnosisScenario {
 
     private func makeJobs() -> [String] {
         func spec(_ seconds: Int64, _ change: (inout JobSpec) -> Void = { _ in }) -> JobSpec {
-            var habits = TaskHabits()
-            (habits.shortest, habits.longest) = (.seconds(seconds), .seconds(seconds * 2))
-            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            var behaviour = TaskBehaviour()
+            (behaviour.shortest, behaviour.longest) = (.seconds(seconds), .seconds(seconds * 2))
+            var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
             spec.overlap = .allow(limit: nil)
             change(&spec)
             return spec
@@ -122,7 +122,7 @@ package struct DiagnosisScenario {
             )
         }
         // Following each of them until a node hears of it would take minutes.
-        world.startWaits.heard(of: world.store.model.waiting)
+        world.startWaits.noteReceived(of: world.store.model.waiting)
         world.master?.pendingStart("doomed")
     }
 

@@ -30,7 +30,7 @@ final class Evidence {
         var endedAt: Int64?
     }
 
-    struct Stretch {
+    struct TimeSpan {
         let from: Int64
         let to: Int64
 
@@ -49,8 +49,8 @@ final class Evidence {
     var isHealing = false
 
     /// Troubles of the store, or of all.
-    private(set) var common: [Stretch] = []
-    private var single: [Int: [Stretch]] = [:]
+    private(set) var common: [TimeSpan] = []
+    private var single: [Int: [TimeSpan]] = [:]
     /// Since when most clocks have been wrong alike.
     private var misledSince: Int64?
     /// Since when a node's clock has been one that keeps out of the race.
@@ -126,13 +126,13 @@ final class Evidence {
 
     /// Takes note that `node` was in trouble; `nil`: all were.
     func trouble(_ node: Int?, from: Int64, to: Int64) {
-        let stretch = Stretch(from: from, to: to)
+        let stretch = TimeSpan(from: from, to: to)
         guard let node else { return common.append(stretch) }
         single[node, default: []].append(stretch)
     }
 
     /// Takes note of whether most clocks are wrong alike: a trouble of all.
-    func mislead(_ isMisled: Bool, at now: Int64, recovery: Int64) {
+    func noteClockMajority(_ isMisled: Bool, at now: Int64, recovery: Int64) {
         if isMisled {
             misledSince = misledSince ?? now
         } else if let since = misledSince {

@@ -73,7 +73,7 @@ struct Inspector {
     private func current(_ job: UID) -> Edit? { edits[job]?.last }
 
     private func report(_ invariant: String, _ subject: String, _ text: String, _ world: World) {
-        world.say("\(invariant): \(subject): \(text)")
+        world.logLine("\(invariant): \(subject): \(text)")
         world.evidence.report(invariant, at: world.now, subject, text)
     }
 

@@ -30,10 +30,10 @@ final class Judge {
             lasting seconds: Int64 = 1,
             _ change: (inout JobSpec) -> Void = { _ in }
         ) -> JobSpec {
-            var habits = TaskHabits()
-            habits.shortest = .seconds(seconds)
-            habits.longest = .seconds(seconds)
-            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            var behaviour = TaskBehaviour()
+            behaviour.shortest = .seconds(seconds)
+            behaviour.longest = .seconds(seconds)
+            var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
             spec.overlap = .allow(limit: nil)
             spec.nodeLoss = .retry(limit: 9)
             spec.retries.limit = 9

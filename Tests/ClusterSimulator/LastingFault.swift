@@ -8,20 +8,22 @@ package struct LastingFault: Sendable, CustomStringConvertible {
         case otherReads, otherWrites
     }
 
-    enum Manner: Sendable {
+    enum FailureMode: Sendable {
         case fails, hangs
         /// It hangs where no monitor sees it, which stands for a cause that nobody has thought of.
         case stalls
     }
 
     package static let all: [Self] =
-        Call.allCases.flatMap { [Self(call: $0, manner: .fails), Self(call: $0, manner: .hangs)] }
-        + [Call.claim, .pendingStarts, .takeOver].map { Self(call: $0, manner: .stalls) }
+        Call.allCases.flatMap {
+            [Self(call: $0, failureMode: .fails), Self(call: $0, failureMode: .hangs)]
+        }
+        + [Call.claim, .pendingStarts, .takeOver].map { Self(call: $0, failureMode: .stalls) }
 
     let call: Call
-    let manner: Manner
+    let failureMode: FailureMode
 
-    package var description: String { "\(call) \(manner)" }
+    package var description: String { "\(call) \(failureMode)" }
 }
 
 extension StoreRequest {

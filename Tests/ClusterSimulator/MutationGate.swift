@@ -3,7 +3,7 @@
 /// Runs mutants until a check notices them.
 package enum MutationGate {
     /// Where a mutant was found.
-    package struct Find: Sendable {
+    package struct Detection: Sendable {
         package let seed: UInt64
         package let violation: Violation
     }
@@ -66,7 +66,7 @@ package enum MutationGate {
         _ mutant: Mutant,
         limit: UInt64? = nil,
         tryingFirst first: UInt64 = 1
-    ) -> Find? {
+    ) -> Detection? {
         let seeds = 1...(limit ?? bound(of: mutant))
         for seed in seeds.filter({ $0 == first }) + seeds.filter({ $0 != first }) {
             let hasAlerts = needed(for: mutant).contains(.alerts)
@@ -86,7 +86,7 @@ package enum MutationGate {
                 until: outcome.milliseconds
             )
             guard sound.violations.isEmpty else { continue }
-            return Find(seed: seed, violation: violation)
+            return Detection(seed: seed, violation: violation)
         }
         return nil
     }

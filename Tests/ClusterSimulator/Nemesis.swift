@@ -6,7 +6,7 @@ internal import PeerNode
 internal import Vocabulary
 
 /// Something goes wrong every few minutes, each for a while.
-final class Nemesis {
+final class FaultInjector {
     unowned let world: World
     private let end: Int64
     /// Until when the cluster recovers from the last of the `outages`.
@@ -114,7 +114,7 @@ final class Nemesis {
             world.send(.prune(StoreRetention()), from: -1) { _ in }
         case .blackout: blackOut()
         case .calls, .slowStore, .storeAway, .storeRestart, .failover, .rollback:
-            harmStore(trouble)
+            injectStoreFault(trouble)
         case .loss, .delay, .rate, .members, .points, .narrow, .edits, .kills: break
         }
     }
@@ -130,11 +130,11 @@ final class Nemesis {
     private func cut(_ ways: WritableKeyPath<Network, Set<Int>>, marks: Bool) {
         let (node, length) = (anyNode, length)
         if marks { note(node, length) }
-        world.say("\(node.name) is cut off")
+        world.logLine("\(node.name) is cut off")
         world.network[keyPath: ways].insert(node.index)
         world.announceMembers()
         world.after(length, "mend") { [unowned self] in
-            world.say("\(node.name) is not cut off any more")
+            world.logLine("\(node.name) is not cut off any more")
             world.network[keyPath: ways].remove(node.index)
             world.announceMembers()
             world.pulse()
@@ -142,13 +142,13 @@ final class Nemesis {
     }
 
     private func setClock(_ node: SimulatedNode, error: Int64) {
-        world.say("\(node.name)'s clock is off by \(error) ms")
+        world.logLine("\(node.name)'s clock is off by \(error) ms")
         node.clock.setWall(error: error, drift: world.draw(-200...200), at: world.now)
         node.clockWasSet()
     }
 
     private func setMasterClock(error: Int64) {
-        world.say("the master's clock is off by \(error) ms")
+        world.logLine("the master's clock is off by \(error) ms")
         world.master?.clock.setWall(error: error, drift: 0, at: world.now)
     }
 
@@ -172,7 +172,7 @@ final class Nemesis {
     /// Everything is down, for as long as a long night.
     private func blackOut() {
         let length = world.draw(.minutes(30)...Int64.hours(26))
-        world.say("everything is down for \(length / 60_000) minutes")
+        world.logLine("everything is down for \(length / 60_000) minutes")
         note(nil, length)
         world.evidence.blackout += length
         world.master?.isIdle = true
@@ -193,7 +193,7 @@ final class Nemesis {
         outageEnd = world.now + term * 4 + length + .minutes(7) + recovery
         world.evidence.trouble(nil, from: world.now, to: outageEnd)
         func cutOthers() {
-            world.say("all but \(odd.name) are cut off for \(length) ms")
+            world.logLine("all but \(odd.name) are cut off for \(length) ms")
             let others = Set(world.nodes.map(\.index)).subtracting([odd.index])
             world.network.cutFromStore.formUnion(others)
             world.after(length, "mend") { [unowned world] in
@@ -203,7 +203,7 @@ final class Nemesis {
         }
         switch world.draw(0...2) {
         case 0:
-            world.say("the store is away for \(length) ms")
+            world.logLine("the store is away for \(length) ms")
             if Set(world.setup.troubles).isSubset(of: [.outages, .settings]),
                 !world.setup.isOnOneHost, length < .minutes(4)
             {
@@ -222,7 +222,7 @@ final class Nemesis {
         }
     }
 
-    private func harmStore(_ trouble: Trouble) {
+    private func injectStoreFault(_ trouble: Trouble) {
         let length: Int64 = length
         switch trouble {
         case .slowStore:
@@ -232,7 +232,7 @@ final class Nemesis {
             let brief: Int64 = world.draw(200...5_000)
             let time = trouble == .storeAway ? length : brief
             note(nil, time)
-            world.say("the store is away for \(time) ms")
+            world.logLine("the store is away for \(time) ms")
             world.restartStore(for: time)
         case .failover: failOver()
         case .rollback: rollBack()
@@ -251,7 +251,7 @@ final class Nemesis {
             guard let certain = world.store.certain else { return }
             world.store.certain = nil
             guard world.draw(0...2) > 0 else { return }
-            world.say("the store fails over and loses what it had not acknowledged")
+            world.logLine("the store fails over and loses what it had not acknowledged")
             world.store.model = certain.model
             world.evidence.unarchive(downTo: pruned)
             world.inspector.rolledBack(to: certain.at, isSilent: true, world)
@@ -270,7 +270,7 @@ final class Nemesis {
             // What was decided since then is open once more.
             let end = world.now + away + .minutes(3) + recovery
             world.evidence.trouble(nil, from: kept.at, to: end)
-            world.say("the store is restored as it was \((world.now - kept.at) / 1_000) s ago")
+            world.logLine("the store is restored as it was \((world.now - kept.at) / 1_000) s ago")
             world.store.model = kept.model
             world.evidence.unarchive(downTo: pruned)
             world.master?.isIdle = true
@@ -292,7 +292,7 @@ final class Nemesis {
                 acceptIfRefused(since: now, looks: looks - 1)
             }
         }
-        world.say("the restored store is accepted")
+        world.logLine("the restored store is accepted")
         world.evidence.trouble(nil, from: lastLook, to: world.now + recovery)
         accept()
     }
@@ -307,7 +307,7 @@ final class Nemesis {
 
     /// Ends every trouble, for good.
     func heal() {
-        world.say("all troubles end")
+        world.logLine("all troubles end")
         world.evidence.isHealing = true
         world.evidence.healedAt = world.now
         world.evidence.trouble(nil, from: world.now, to: world.now + recovery)

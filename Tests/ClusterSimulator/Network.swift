@@ -45,7 +45,11 @@ extension World {
         }.map { $0.clock.error(at: now) }
         let wrong = errors.filter { abs($0) > 500 }
         let most = wrong.map { one in wrong.count { abs($0 - one) <= 1_000 } }.max() ?? 0
-        evidence.mislead(2 * most > errors.count, at: now, recovery: setup.term * 3 + 5_000)
+        evidence.noteClockMajority(
+            2 * most > errors.count,
+            at: now,
+            recovery: setup.term * 3 + 5_000
+        )
     }
 
     private func announceMembers(to node: SimulatedNode) {

@@ -9,7 +9,7 @@ struct PendingStartWaits {
     fileprivate var followed: Set<PendingStartID> = []
     fileprivate var known: Set<PendingStartID> = []
 
-    mutating func heard(of pendingStarts: [PendingStart]) {
+    mutating func noteReceived(of pendingStarts: [PendingStart]) {
         known.formUnion(pendingStarts.map(\.id))
     }
 }

@@ -45,10 +45,10 @@ final class Repairing {
     }
 
     private func spec(at place: Int, after needs: [Int: RequiredOutcome]) -> JobSpec {
-        var habits = TaskHabits()
-        habits.longest = world.pick([2_000, 20_000])
-        habits.failsInPercent = world.pick([0, 10, 30])
-        var task = ShellTask(command: habits.command)
+        var behaviour = TaskBehaviour()
+        behaviour.longest = world.pick([2_000, 20_000])
+        behaviour.failsInPercent = world.pick([0, 10, 30])
+        var task = ShellTask(command: behaviour.command)
         for (need, end) in needs where end == .succeeded {
             task.environment["OF_\(need)"] =
                 "{{\(InputName.result(Self.stamp, of: "step-\(need)"))}}"
@@ -120,7 +120,9 @@ final class Repairing {
         atTheStore { [unowned self] in
             let outcome = world.store.model.applyFlowOrder(order, at: world.storeClock)
             guard !outcome.jobs.isEmpty else { return }
-            world.say("\(Self.words(of: order)): \(outcome.jobs.joined(separator: " ")) changed")
+            world.logLine(
+                "\(Self.words(of: order)): \(outcome.jobs.joined(separator: " ")) changed"
+            )
             if case .kill(_, let instant, _) = order { checker.killed.insert(instant) }
             checker.repairs += 1
             then(outcome)
@@ -185,7 +187,7 @@ final class Repairing {
         atTheStore { [unowned self, order] () throws(StoreError) in
             let now = world.storeClock
             _ = try world.store.model.backfill(order, id: id, author: Self.author, at: now)
-            world.say("backfill of \(order.scheduledTimes), parallel: \(isParallel)")
+            world.logLine("backfill of \(order.scheduledTimes), parallel: \(isParallel)")
             checker.backfilled(order.scheduledTimes, isParallel: isParallel)
         }
     }

@@ -141,7 +141,7 @@ package struct Scenario: Sendable {
         world.evidence.trouble(nil, from: 0, to: setup.term)
         if setup.has(.alerts) { world.alerting = Alerting(world) }
         for node in world.nodes { node.start() }
-        let nemesis = Nemesis(world, until: setup.length)
+        let injector = FaultInjector(world, until: setup.length)
         let pause: ClosedRange<Int64> =
             setup.has(.edits) ? .seconds(1)...Int64.seconds(20) : .seconds(20)...Int64.minutes(8)
         world.keepBusy(every: pause, until: setup.length)
@@ -153,7 +153,7 @@ package struct Scenario: Sendable {
             if step >= limit { return outcome(of: world) }
         }
         if world.evidence.violations.isEmpty {
-            nemesis.heal()
+            injector.heal()
             // A node that is new to a dead one takes its runs over after six minutes.
             world.run(until: world.now + setup.term * 8 + .minutes(7))
             Checker(world).run()

@@ -155,7 +155,7 @@ final class SimulatedMaster {
                 for record in batch.records {
                     world.inspector.acknowledged(record.uid, record.revision, at: world.now)
                 }
-                world.say("edit of \(edits[0].key.name): \(batch.position.revision)")
+                world.logLine("edit of \(edits[0].key.name): \(batch.position.revision)")
                 for node in world.nodes where node.isUp {
                     world.carry(from: -1, to: node, "batch") { [unowned node] in
                         node.receive(batch)

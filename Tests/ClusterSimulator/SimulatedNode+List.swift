@@ -23,12 +23,12 @@ extension SimulatedNode {
 
     /// Hands records to the scheduler, as `JobListFollower` does.
     private func feed(_ records: [ObjectRecord]) {
-        let (entries, removed) = know(records)
+        let (entries, removed) = noteRecords(records)
         // The scheduler hears of it a moment after the copy has it.
         world.after(1, on: self, "list") { [unowned self] in
-            hearCalendars(among: records)
-            if !removed.isEmpty { hear(.removed(removed)) }
-            if !entries.isEmpty { hear(.put(entries)) }
+            receiveCalendars(among: records)
+            if !removed.isEmpty { handleEvent(.removed(removed)) }
+            if !entries.isEmpty { handleEvent(.put(entries)) }
         }
     }
 
@@ -37,14 +37,14 @@ extension SimulatedNode {
     func loadAll() {
         known = [:]
         let records = disk.records.values.sorted { $0.key < $1.key }
-        let (entries, _) = know(records)
+        let (entries, _) = noteRecords(records)
         world.after(1, on: self, "list") { [unowned self] in
-            hearCalendars(among: records)
-            hear(.load(JobPage(whole: entries)))
+            receiveCalendars(among: records)
+            handleEvent(.load(JobPage(whole: entries)))
         }
     }
 
-    private func hearCalendars(among records: [ObjectRecord]) {
+    private func receiveCalendars(among records: [ObjectRecord]) {
         for record in records where record.key.kind == .calendar {
             guard let calendar = try? CalendarDocument.decode(record) else { continue }
             let entry = CalendarEntry(
@@ -53,12 +53,12 @@ extension SimulatedNode {
                 digest: record.digest,
                 calendar: calendar
             )
-            hear(.calendars([entry]))
+            handleEvent(.calendars([entry]))
         }
     }
 
     /// Notes what each record says; answers the jobs that are there and those that are not.
-    private func know(_ records: [ObjectRecord]) -> (entries: [JobEntry], removed: [UID]) {
+    private func noteRecords(_ records: [ObjectRecord]) -> (entries: [JobEntry], removed: [UID]) {
         var entries: [JobEntry] = []
         var removed: [UID] = []
         for record in records where record.key.kind == .job {
@@ -181,12 +181,12 @@ extension SimulatedNode {
             guard case .pulse(let pulse) = reply else {
                 return world.after(1_000, on: self, "look") { [unowned self] in look() }
             }
-            heed(pulse)
+            handlePulse(pulse)
         }
     }
 
     /// Something has moved: edits, pending starts, kills.
-    func heed(_ pulse: StorePulse) {
+    func handlePulse(_ pulse: StorePulse) {
         if pulse.head != disk.position {
             // Three members look at once, the others give gossip a second.
             let isTailer = index < 3
@@ -211,7 +211,7 @@ extension SimulatedNode {
                     watchStarts(.fetched(outlook))
                 }
             case .publish(let pendingStarts, let waiting):
-                world.startWaits.heard(of: pendingStarts)
+                world.startWaits.noteReceived(of: pendingStarts)
                 waitingStarts = waiting
                 handle(.pendingStarts(pendingStarts, waiting: waiting))
             case .wake(let alarm): wakeStartWatch(at: alarm)

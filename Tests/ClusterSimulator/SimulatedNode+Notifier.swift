@@ -16,17 +16,17 @@ extension SimulatedNode {
     func beginNotifier() {
         notifier = NotifierMachine(name, instanceID: "\(name).\(life)", at: monotonic) { _, _ in 0 }
         notifierWake = nil
-        tellNotifier(.woke(world.gossipMembers, world.alerting?.rules))
+        sendToNotifier(.woke(world.gossipMembers, world.alerting?.rules))
     }
 
-    private func tellNotifier(_ event: NotifierMachine.Event) {
+    private func sendToNotifier(_ event: NotifierMachine.Event) {
         for action in notifier?.handle(event, at: moment) ?? [] { perform(action) }
         guard let due = notifier?.wakeAt, due != notifierWake else { return }
         notifierWake = due
         world.after(delay(until: due), on: self, "courier") { [unowned self] in
             guard notifierWake == due else { return }
             notifierWake = nil
-            tellNotifier(.woke(world.gossipMembers, world.alerting?.rules))
+            sendToNotifier(.woke(world.gossipMembers, world.alerting?.rules))
         }
     }
 
@@ -39,7 +39,7 @@ extension SimulatedNode {
         case .send(let delivery, _, let sender): send(delivery, by: sender)
         case .log(let note):
             guard case .began = note else { return }
-            world.say("\(name) is the courier")
+            world.logLine("\(name) is the courier")
             world.alerting?.shifts.append(world.now)
         }
     }
@@ -48,9 +48,9 @@ extension SimulatedNode {
         var answer: NotifierMachine.Event?
         ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
             guard case .done = reply, let answer else {
-                return tellNotifier(.readFailed("\(reply)"))
+                return sendToNotifier(.readFailed("\(reply)"))
             }
-            tellNotifier(answer)
+            sendToNotifier(answer)
         }
     }
 
@@ -67,7 +67,7 @@ extension SimulatedNode {
         }
         ask(request) { [unowned self] reply in
             if case .failed(let error) = reply { result = .failed(error) }
-            tellNotifier(.committed(result))
+            sendToNotifier(.committed(result))
         }
     }
 
@@ -81,7 +81,7 @@ extension SimulatedNode {
                     alerting.request(message, from: index)
                 } else { (Attempt(.later, "too late"), Int64(1)) }
             world.after(wait, on: self, "tried") { [unowned self] in
-                tellNotifier(.responded(sender, channel: message.channelKey, attempt))
+                sendToNotifier(.responded(sender, channel: message.channelKey, attempt))
             }
             reach(.afterDelivery, oneIn: 60)
         }

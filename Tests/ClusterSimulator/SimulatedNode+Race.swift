@@ -9,7 +9,7 @@ internal import Scheduler
 internal import Vocabulary
 
 extension SimulatedNode {
-    func hear(_ event: SchedulerEvent) {
+    func handleEvent(_ event: SchedulerEvent) {
         handle(.scheduler(event))
     }
 
@@ -58,7 +58,7 @@ extension SimulatedNode {
         world.after(due - world.now, on: self, "wake") { [unowned self] in
             guard wakeAt == due else { return }
             wakeAt = nil
-            hear(.deadlineReached)
+            handleEvent(.deadlineReached)
         }
     }
 
@@ -67,7 +67,7 @@ extension SimulatedNode {
         guard isUp else { return }
         wakeAt = nil
         world.after(world.draw(1...1_000), on: self, "clock") { [unowned self] in
-            hear(.deadlineReached)
+            handleEvent(.deadlineReached)
         }
         world.announceMembers()
         // Clocks are measured with every packet, whoever is known to be alive.
@@ -93,7 +93,9 @@ extension SimulatedNode {
         isClockOff = clockWatch.isExcluded
         if isNews || clockWatch.isSplit != wasSplit { enter() }
         guard isNews else { return }
-        world.say("\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")")
+        world.logLine(
+            "\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")"
+        )
         world.announceMembers()
     }
 
@@ -124,13 +126,13 @@ extension SimulatedNode {
             if clockWatch.isSplit { candidate.isClockSkewed = true }
             return candidate
         }
-        hear(.members(candidates))
+        handleEvent(.members(candidates))
     }
 
     private func tell(_ event: SchedulerEvent) {
         for other in world.nodes where other !== self && other.isUp {
             world.carry(from: index, to: other, "note") { [unowned other] in
-                other.hear(event)
+                other.handleEvent(event)
             }
         }
     }
@@ -140,7 +142,7 @@ extension SimulatedNode {
         for uid in uids {
             ask(.lastRun(uid)) { [unowned self] reply in
                 guard case .runs(let runs) = reply, let last = runs.first else { return }
-                hear(.ran([LastNode(job: uid, node: last.node, fence: last.fence)]))
+                handleEvent(.ran([LastNode(job: uid, node: last.node, fence: last.fence)]))
             }
         }
     }
@@ -148,9 +150,9 @@ extension SimulatedNode {
     private func readCursors(_ uids: [UID]) {
         ask(.cursors(uids)) { [unowned self] reply in
             if case .cursors(let cursors) = reply {
-                hear(.cursors(cursors))
+                handleEvent(.cursors(cursors))
             } else {
-                hear(.cursorsUnavailable(uids))
+                handleEvent(.cursorsUnavailable(uids))
             }
         }
     }
@@ -284,7 +286,7 @@ extension SimulatedNode {
             case .untrusted: world.mutant == .startWithoutTrust
             }
         guard isMistaken, let session, let known = known[grant.key.job] else {
-            return world.say("\(name) does not start \(grant.key): \(why.rawValue)")
+            return world.logLine("\(name) does not start \(grant.key): \(why.rawValue)")
         }
         // The mistake: it is started all the same, and its end is not told yet.
         let order = RunOrder(

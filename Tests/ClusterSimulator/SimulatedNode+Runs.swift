@@ -176,22 +176,22 @@ extension World {
     /// Starts what an order says; `nil` if that fails.
     func spawn(_ order: RunOrder, on node: SimulatedNode) -> SimulatedTask? {
         guard draw(0...499) > 0 else { return nil }
-        let habits = TaskHabits(order.spec)
+        let behaviour = TaskBehaviour(order.spec)
         let task = SimulatedTask(
             order,
             on: node,
-            length: draw(habits.shortest...habits.longest),
-            fails: judge?.isMeantToFail(order) ?? happens(habits.failsInPercent),
-            isDeaf: happens(habits.deafInPercent)
+            length: draw(behaviour.shortest...behaviour.longest),
+            fails: judge?.isMeantToFail(order) ?? happens(behaviour.failsInPercent),
+            isDeaf: happens(behaviour.deafInPercent)
         )
-        say("\(node.name) starts \(order.name.name) for \(order.grant.key.scheduledTime)")
+        logLine("\(node.name) starts \(order.name.name) for \(order.grant.key.scheduledTime)")
         evidence.started(order, task, self)
         return task
     }
 }
 
 /// How long a job's task takes and how it ends, written in its command.
-struct TaskHabits {
+struct TaskBehaviour {
     var shortest: Int64 = 200
     var longest: Int64 = 5_000
     var failsInPercent = 0

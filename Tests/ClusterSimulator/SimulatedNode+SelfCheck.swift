@@ -10,9 +10,9 @@ extension SimulatedNode {
         guard world.judge != nil, let call = request.call else {
             return askWitnessed(request, answer: answer)
         }
-        let manner = world.fault?.call == call ? world.fault?.manner : nil
+        let failureMode = world.fault?.call == call ? world.fault?.failureMode : nil
         let ticket =
-            manner == .stalls
+            failureMode == .stalls
             ? nil : activities.begin(.storeCall(call.rawValue), isSlow: false, at: monotonic)
         let finish = { [unowned self] (reply: StoreReply) in
             let error: String? =
@@ -21,7 +21,7 @@ extension SimulatedNode {
             if let ticket { activities.end(ticket, error: error, at: monotonic) }
             answer(reply)
         }
-        switch manner {
+        switch failureMode {
         case nil: askWitnessed(request, answer: finish)
         case .fails: world.after(5, on: self, "fault") { finish(.failed(.unavailable("broken"))) }
         case .hangs, .stalls:

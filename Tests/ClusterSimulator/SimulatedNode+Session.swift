@@ -128,7 +128,7 @@ extension SimulatedNode {
 
     private func trust(_ session: SessionID?, _ until: MonotonicInstant?) {
         if session == nil {
-            world.say("\(name) has lost its session")
+            world.logLine("\(name) has lost its session")
             provenUntil = 0
             let grace = Duration.milliseconds(world.setup.term / 2)
             let open = runs.keys.sorted()

@@ -105,7 +105,7 @@ final class SimulatedNode {
     // The runs.
     var runnerTrust: SessionTrust?
     /// When it died or stood still, so that it could end no task.
-    var absences: [Evidence.Stretch] = []
+    var absences: [Evidence.TimeSpan] = []
     var runs: [RunID: Active] = [:]
     var finished: Set<RunID> = []
     var earlyKills: [RunID: KillOrder] = [:]
@@ -168,7 +168,7 @@ final class SimulatedNode {
         isUp = true
         life += 1
         forgetProcess()
-        world.say("\(name) starts")
+        world.logLine("\(name) starts")
         let orphans = disk.journal.sorted().compactMap { world.evidence.tasks[$0] }
             .filter { $0.isAlive && $0.host == index && $0.boot == boot }
         for orphan in orphans { orphan.signal(.terminate) }
@@ -237,8 +237,8 @@ final class SimulatedNode {
     /// SIGKILL: the process is gone, its tasks are not.
     func crash() {
         guard isUp else { return }
-        world.say("\(name) is killed")
-        absences.append(Evidence.Stretch(from: world.now, to: world.now))
+        world.logLine("\(name) is killed")
+        absences.append(Evidence.TimeSpan(from: world.now, to: world.now))
         isUp = false
         life += 1
         inbox = []
@@ -258,9 +258,11 @@ final class SimulatedNode {
     /// The process stands still for `length`; with the whole machine, its tasks do too.
     func freeze(for length: Int64, withTasks isSuspended: Bool) {
         guard isUp, !isFrozen else { return }
-        world.say("\(name) stands still for \(length) ms\(isSuspended ? " with its tasks" : "")")
+        world.logLine(
+            "\(name) stands still for \(length) ms\(isSuspended ? " with its tasks" : "")"
+        )
         frozenUntil = world.now + length
-        absences.append(Evidence.Stretch(from: world.now, to: frozenUntil))
+        absences.append(Evidence.TimeSpan(from: world.now, to: frozenUntil))
         if isSuspended {
             for task in world.evidence.living(on: index) { task.sleep(for: length) }
         }
@@ -268,7 +270,7 @@ final class SimulatedNode {
         world.after(length, "thaw") { [unowned self] in
             if isSuspended { clock.suspended += length }
             guard isUp, !isFrozen else { return }
-            world.say("\(name) goes on")
+            world.logLine("\(name) goes on")
             world.drainInbox(of: self)
             world.announceMembers()
         }
@@ -277,7 +279,7 @@ final class SimulatedNode {
     /// Stops in good order: no more claims, the runs end, the session is closed.
     func leave() {
         guard isUp, !isFrozen, !isLeaving else { return }
-        world.say("\(name) leaves")
+        world.logLine("\(name) leaves")
         isLeaving = true
         handle(.draining(true))
         for run in runs.keys.sorted() { handle(.shutdown(grace: .seconds(3)), for: run) }
@@ -304,7 +306,7 @@ final class SimulatedNode {
         else {
             return false
         }
-        world.say("\(name): \(point.rawValue)")
+        world.logLine("\(name): \(point.rawValue)")
         let term = world.setup.term
         let crashes = world.draw(0...2) == 0
         let length = world.draw((crashes ? 500 : 100)...term * 2)

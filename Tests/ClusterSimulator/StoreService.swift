@@ -53,7 +53,7 @@ extension StoreRequest {
     }
 
     /// Whether it may see what is not certain yet.
-    var isGlance: Bool {
+    var allowsDirtyRead: Bool {
         if case .runs = self { true } else { false }
     }
 }
@@ -134,7 +134,7 @@ extension World {
             isStraggler
             ? draw(100...setup.term * 3) : max(draw(store.latency), store.stalledUntil - now)
         if isStraggler { evidence.trouble(sender, from: now, to: now + delay + 1_000) }
-        if delay > Self.patience { fail(call, .unknown("no answer"), soon: false) }
+        if delay > Self.callTimeout { fail(call, .unknown("no answer"), soon: false) }
         after(delay, "arrive") { [unowned self] in arrive(call) }
     }
 
@@ -166,10 +166,10 @@ extension World {
         }
     }
 
-    private static let patience: Int64 = 5_000
+    private static let callTimeout: Int64 = 5_000
 
     private func fail(_ call: Call, _ error: StoreError, soon: Bool) {
-        let rest = max(1, call.sentAt + Self.patience - now)
+        let rest = max(1, call.sentAt + Self.callTimeout - now)
         after(soon ? draw(1...min(50, rest)) : rest, "fail") { call.finish(.failed(error)) }
     }
 
@@ -183,7 +183,7 @@ extension World {
     }
 
     private func arrive(_ call: Call) {
-        let isTooLate = now - call.sentAt > Self.patience
+        let isTooLate = now - call.sentAt > Self.callTimeout
         if store.isAway || network.cutFromStore.contains(call.sender) {
             return fail(call, isTooLate ? .unknown("late") : .unavailable("away"), soon: true)
         }
@@ -212,9 +212,9 @@ extension World {
             if store.life != life || isCut {
                 return fail(call, .unknown("connection lost"), soon: !isCut)
             }
-            if store.certain != nil, !call.request.isGlance {
+            if store.certain != nil, !call.request.allowsDirtyRead {
                 // Not on the second disk yet.
-                if now - call.sentAt > Self.patience {
+                if now - call.sentAt > Self.callTimeout {
                     return fail(call, .unknown("not durable yet"), soon: true)
                 }
                 return deliver(call, reply, life: life)
@@ -233,7 +233,7 @@ extension World {
                     return
                 }
                 let pulse = store.model.pulse
-                after(draw(store.latency), on: node, "pulse") { node.heed(pulse) }
+                after(draw(store.latency), on: node, "pulse") { node.handlePulse(pulse) }
             }
         }
     }

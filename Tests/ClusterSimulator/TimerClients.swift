@@ -31,10 +31,10 @@ final class TimerClients {
     init(_ world: World) {
         self.world = world
         uid = UID(Digest(high: StableHash.of(Self.name), low: world.chance.next()).description)
-        var habits = TaskHabits()
-        habits.longest = world.pick([300, 8_000])
-        habits.failsInPercent = world.pick([0, 20])
-        var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+        var behaviour = TaskBehaviour()
+        behaviour.longest = world.pick([300, 8_000])
+        behaviour.failsInPercent = world.pick([0, 20])
+        var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
         spec.timers = TimerSpec()
         spec.timers?.groupLimit = world.pick([nil, 1, 2])
         spec.retries.limit = world.pick([0, 1])
@@ -106,7 +106,7 @@ final class TimerClients {
                 if tries > 1 { send(options, key, tries: tries - 1) }
                 return
             }
-            world.say("\(key): \(answer.result)")
+            world.logLine("\(key): \(answer.result)")
             let isMistaken =
                 world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }

@@ -19,13 +19,13 @@ extension World {
     }
 
     private func makeSpec() -> JobSpec {
-        var habits = TaskHabits()
-        habits.longest = pick([1_000, 5_000, 20_000, 90_000])
-        habits.failsInPercent = pick([0, 0, 20, 60])
-        habits.deafInPercent = pick([0, 0, 30])
+        var behaviour = TaskBehaviour()
+        behaviour.longest = pick([1_000, 5_000, 20_000, 90_000])
+        behaviour.failsInPercent = pick([0, 0, 20, 60])
+        behaviour.deafInPercent = pick([0, 0, 30])
         // Only a task that outlasts a takeover can meet its successor.
-        if setup.has(.settings), happens(40) { habits.longest = setup.term * 8 }
-        var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+        if setup.has(.settings), happens(40) { behaviour.longest = setup.term * 8 }
+        var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
         (spec.schedule, spec.timeZone) = makeSchedule()
         spec.misfire = pick([.latest, .latest, .skip, .all(limit: 3), .all(limit: 100)])
         spec.overlap = pick([
@@ -48,9 +48,9 @@ extension World {
         if setup.has(.settings), happens(15) { spec.flow.outageGrace = .seconds(60) }
         // Only the store knows whether an attempt follows a failure and a loss.
         if setup.has(.alerts), happens(25) {
-            habits.longest = 90_000
-            habits.failsInPercent = 60
-            spec.task = .shell(ShellTask(command: habits.command))
+            behaviour.longest = 90_000
+            behaviour.failsInPercent = 60
+            spec.task = .shell(ShellTask(command: behaviour.command))
             spec.retries.limit = 1
             spec.nodeLoss = .retry(limit: 1)
         }

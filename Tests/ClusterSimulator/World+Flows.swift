@@ -16,9 +16,9 @@ extension World {
         var members: [String: JobGraph.Member] = [:]
         let names = (0..<8).map { "flow-\($0)" }
         for (place, name) in names.enumerated() {
-            var habits = TaskHabits()
-            habits.failsInPercent = pick([0, 0, 10, 30])
-            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            var behaviour = TaskBehaviour()
+            behaviour.failsInPercent = pick([0, 0, 10, 30])
+            var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
             (spec.retries.limit, spec.nodeLoss) = (pick([0, 2]), pick([.lost, .retry(limit: 2)]))
             if place == 0 || place == 7 { spec.schedule = "@every \(pick([3, 5, 10]))m" }
             if place > 0 {

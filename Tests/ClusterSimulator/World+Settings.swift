@@ -24,7 +24,7 @@ extension World {
             return try? CalendarPeriod(parsing: "\(ends[0])..\(ends[1])")
         }
         master?.create(Self.calendar, freeze)
-        var spec = JobSpec(task: .shell(ShellTask(command: TaskHabits().command)))
+        var spec = JobSpec(task: .shell(ShellTask(command: TaskBehaviour().command)))
         spec.overlap = .allow(limit: nil)
         spec.selector.tags = ["rack": "none"]
         master?.create("backlog", Job(spec: spec), uid: UID("backlog"))

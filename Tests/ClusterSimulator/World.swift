@@ -33,8 +33,8 @@ final class World {
     private(set) var events = 0
     /// A digest of everything that happened, and when.
     private(set) var trace: UInt64 = 0
-    private var agenda = AgendaOrder()
-    private var shelf: [Entry?] = []
+    private var eventOrder = EventOrder()
+    private var entrySlots: [Entry?] = []
 
     var nodes: [SimulatedNode] = []
     var store: StoreService
@@ -114,16 +114,16 @@ final class World {
     }
 
     private func add(_ entry: Entry, in delay: Int64) {
-        let place = agenda.add(at: now + max(0, delay))
-        if place == shelf.count { shelf.append(entry) } else { shelf[place] = entry }
+        let place = eventOrder.add(at: now + max(0, delay))
+        if place == entrySlots.count { entrySlots.append(entry) } else { entrySlots[place] = entry }
     }
 
     /// Runs until `end`.
     func run(until end: Int64) {
-        while let next = agenda.next, next <= end, let (due, place) = agenda.pop() {
+        while let next = eventOrder.next, next <= end, let (due, place) = eventOrder.pop() {
             now = max(now, due)
-            guard let entry = shelf[place] else { continue }
-            shelf[place] = nil
+            guard let entry = entrySlots[place] else { continue }
+            entrySlots[place] = nil
             dispatch(entry)
         }
         now = max(now, end)
@@ -158,7 +158,7 @@ final class World {
     /// Takes something that happened into the digest.
     func mix(_ value: UInt64) { trace = SeededGenerator.mixed(trace ^ value) }
 
-    func say(_ text: @autoclosure () -> String) {
+    func logLine(_ text: @autoclosure () -> String) {
         guard lines != nil else { return }
         lines?.append(Line(at: now, text: text()))
     }

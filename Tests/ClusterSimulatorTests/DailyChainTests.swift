@@ -28,10 +28,10 @@ import Vocabulary
         let world = World(seed: 1, setup: setup, mutant: nil)
         world.nodes = [SimulatedNode(0, in: world)]
         world.master = SimulatedMaster(world)
-        var habits = TaskHabits()
-        habits.shortest = .minutes(10)
-        habits.longest = .minutes(10)
-        var task = ShellTask(command: habits.command)
+        var behaviour = TaskBehaviour()
+        behaviour.shortest = .minutes(10)
+        behaviour.longest = .minutes(10)
+        var task = ShellTask(command: behaviour.command)
         var sync = JobSpec(task: .shell(task), schedule: schedule)
         sync.timeZone = SlowZone.berlin.name
         sync.rules.jitter = jitter

@@ -5,7 +5,7 @@ import Testing
 
 /// A sample of what `simulate-cluster judge` runs for many seeds.
 @Suite struct `The list of problems, under an independent judge` {
-    static let faults = LastingFault.all.filter { $0.manner == .stalls || $0.call == .finish }
+    static let faults = LastingFault.all.filter { $0.failureMode == .stalls || $0.call == .finish }
 
     @Test(.tags(.randomized), arguments: faults)
     func `is not empty while work is overdue, and is empty after the repair`(_ fault: LastingFault)
@@ -23,7 +23,7 @@ import Testing
     @Test func `is found wrong if it has only the causes that are known`() {
         let scenario = JudgedScenario(
             seed: 1,
-            fault: LastingFault(call: .pendingStarts, manner: .stalls),
+            fault: LastingFault(call: .pendingStarts, failureMode: .stalls),
             listsOverdueWork: false
         )
         #expect(scenario.run().violations.map(\.invariant) == ["J1"])

@@ -64,9 +64,9 @@ import Vocabulary
     }
 
     private func spec(_ schedule: String, _ misfire: MisfirePolicy) -> JobSpec {
-        var habits = TaskHabits()
-        habits.longest = 1_000
-        var spec = JobSpec(task: .shell(ShellTask(command: habits.command)), schedule: schedule)
+        var behaviour = TaskBehaviour()
+        behaviour.longest = 1_000
+        var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)), schedule: schedule)
         spec.misfire = misfire
         return spec
     }

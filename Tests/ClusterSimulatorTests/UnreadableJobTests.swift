@@ -13,7 +13,7 @@ import Vocabulary
         world.nodes = (0..<world.setup.nodes).map { SimulatedNode($0, in: world) }
         let master = SimulatedMaster(world)
         world.master = master
-        let command = TaskHabits().command
+        let command = TaskBehaviour().command
         let spec = JobSpec(task: .shell(ShellTask(command: command)), schedule: "* * * * *")
         master.create("minutely", Job(spec: spec), uid: UID(Digest(high: 1, low: 2).description))
         for node in world.nodes { node.start() }

@@ -10,7 +10,7 @@ import Vocabulary
 struct `A node that speaks other protocols` {
     /// Stands for an application or an executor: it says yes, and keeps what it was sent.
     private final class Listener: Sendable {
-        let heard = Mutex<[(path: String, body: Value, token: String?)]>([])
+        let receivedRequests = Mutex<[(path: String, body: Value, token: String?)]>([])
 
         /// `other`: What it answers at a path instead.
         func serve(
@@ -18,7 +18,7 @@ struct `A node that speaks other protocols` {
         ) throws -> HTTPServer {
             try HTTPServer(settings: HTTPServerSettings()) { request in
                 let body = (try? JSON.parse(request.body)) ?? .null
-                self.heard.withLock {
+                self.receivedRequests.withLock {
                     $0.append((request.path, body, request.header("xxl-job-access-token")))
                 }
                 return other(request.path)
@@ -27,7 +27,7 @@ struct `A node that speaks other protocols` {
         }
 
         func bodies(_ path: String) -> [Value] {
-            heard.withLock { $0.filter { $0.path == path }.map(\.body) }
+            receivedRequests.withLock { $0.filter { $0.path == path }.map(\.body) }
         }
     }
 
@@ -233,7 +233,9 @@ struct `A node that speaks other protocols` {
             try await cluster.ask("\(base)/jobinfo/trigger", "id=7")
             try await requireEventually { !executor.bodies("/log").isEmpty }
             #expect(executor.bodies("/run").map { $0["executorParams"] } == [""])
-            #expect(executor.heard.withLock { $0.allSatisfy { $0.token == "open-sesame" } })
+            #expect(
+                executor.receivedRequests.withLock { $0.allSatisfy { $0.token == "open-sesame" } }
+            )
             let trace =
                 "java.lang.reflect.InvocationTargetException\n\tat a\nCaused by: Oops: 3\n\tat b"
             let end = executor.bodies("/run")[0].with([
@@ -302,7 +304,7 @@ struct `A node that speaks other protocols` {
                 try await cluster.states(of: "demo-\(id)") == ["failed"]
             }
             // Rota's own token never reaches an executor that has not sent it.
-            #expect(executor.heard.withLock { $0.allSatisfy { $0.token == nil } })
+            #expect(executor.receivedRequests.withLock { $0.allSatisfy { $0.token == nil } })
             #expect(
                 try await json(cluster, "\(base)/jobinfo/delete", "ids%5B%5D=\(id)")["code"] == 200
             )

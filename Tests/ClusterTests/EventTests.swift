@@ -87,12 +87,12 @@ private final class Listener: Sendable {
         return Task { [self] in
             try? await client.stream(call) { event in
                 guard case .chunk(let bytes) = event else { return }
-                self.hear(String(decoding: bytes, as: UTF8.self))
+                self.receiveText(String(decoding: bytes, as: UTF8.self))
             }
         }
     }
 
-    private func hear(_ text: String) {
+    private func receiveText(_ text: String) {
         state.withLock { state in
             var lines = (state.rest + text).components(separatedBy: "\n")
             state.rest = lines.removeLast()

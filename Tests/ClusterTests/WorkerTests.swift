@@ -15,10 +15,10 @@ import Testing
 
     @Test func `in Swift set and cancel timers at whichever node answers`() async throws {
         let cluster = try await TestCluster(nodes: 2, term: "20s")
-        let heard = Mutex<[String]>([])
+        let receivedCalls = Mutex<[String]>([])
         let worker = Worker("billing") {
             On("dun") { (level: Int, run: Run) in
-                heard.withLock { $0.append("\(run.timer ?? "") \(level)") }
+                receivedCalls.withLock { $0.append("\(run.timer ?? "") \(level)") }
             }.byTimers(keep: .seconds(3_600))
         }
         let (url, token) = try await connection(cluster, "n1", "n2")
@@ -36,7 +36,7 @@ import Testing
         #expect(try await timers.set("a/1", in: .zero, payload: 2) == false)
         #expect(try await timers.cancel("paid"))
         #expect(try await timers.set("a/1", at: Date(), payload: 3, replacing: true))
-        await eventually("it is called") { heard.withLock(\.self) == ["a/1 3"] }
+        await eventually("it is called") { receivedCalls.withLock(\.self) == ["a/1 3"] }
         #expect(try await timers.cancel("a/1") == false)
         await #expect(throws: WorkerError.self) {
             try await Timers(of: "other", connection: nodes).cancel("a/1")

@@ -130,7 +130,7 @@ extension ProofWindow {
     /// All fires in UTC seconds, in order, without blackouts and jitter.
     func fires(of cron: ReferenceCron, for job: ProofJob, in range: Range<Int>) -> [Int] {
         let unit = history.unit
-        let custom = ReferenceCustom(job.policy, isInterval: cron.isInterval)
+        let custom = ReferenceShiftPolicy(job.policy, isInterval: cron.isInterval)
         let ticks = range.lowerBound.floored(by: unit)..<range.upperBound.floored(by: unit) + 1
         let walls = history.wallsThatMatter(for: ticks)
         let minutes = cron.minutesOfDay

@@ -32,7 +32,7 @@ struct WallHistory {
     }
 
     /// When something fires that is meant for `wall`, by the words of the dialect.
-    func fires(at wall: Int, by custom: ReferenceCustom) -> [Int] {
+    func fires(at wall: Int, by custom: ReferenceShiftPolicy) -> [Int] {
         let shown = passes(of: wall)
         // More than three hours apart: a correction of the calendar, not of the clock.
         let far = 3 * 3_600 / unit
@@ -72,7 +72,7 @@ struct WallHistory {
 }
 
 /// What a schedule does when clocks change.
-struct ReferenceCustom {
+struct ReferenceShiftPolicy {
     enum Overlap { case first, last, both }
 
     var makesUp: Bool

@@ -1,9 +1,9 @@
 // What happens when, in virtual time: a binary heap of plain numbers beside a shelf of entries.
 
 /// Entries by the time they are due, first come first served among equals.
-package struct Agenda<Entry> {
-    private var order = AgendaOrder()
-    private var shelf: [Entry?] = []
+package struct EventQueue<Entry> {
+    private var order = EventOrder()
+    private var entrySlots: [Entry?] = []
 
     package init() {}
 
@@ -16,12 +16,12 @@ package struct Agenda<Entry> {
     /// - Complexity: O(log of the entries there are).
     package mutating func add(_ entry: Entry, at due: Int64) {
         let place = order.add(at: due)
-        if place == shelf.count { shelf.append(entry) } else { shelf[place] = entry }
+        if place == entrySlots.count { entrySlots.append(entry) } else { entrySlots[place] = entry }
     }
 
     package mutating func pop() -> (due: Int64, entry: Entry)? {
-        guard let (due, place) = order.pop(), let entry = shelf[place] else { return nil }
-        shelf[place] = nil
+        guard let (due, place) = order.pop(), let entry = entrySlots[place] else { return nil }
+        entrySlots[place] = nil
         return (due, entry)
     }
 }
@@ -30,7 +30,7 @@ package struct Agenda<Entry> {
 ///
 /// It knows nothing of the entries: whoever keeps the shelf beside it, in a module of its own, does
 /// not pay for what their type is.
-package struct AgendaOrder {
+package struct EventOrder {
     /// Small and without references, since a heap moves its elements about.
     private struct Mark {
         let due: Int64
@@ -66,7 +66,7 @@ package struct AgendaOrder {
             place = places
             places += 1
         }
-        rise(Mark(due: due, order: count, place: place))
+        siftUp(Mark(due: due, order: count, place: place))
         return place
     }
 
@@ -78,7 +78,7 @@ package struct AgendaOrder {
         return (top.due, top.place)
     }
 
-    private mutating func rise(_ mark: Mark) {
+    private mutating func siftUp(_ mark: Mark) {
         heap.append(mark)
         var child = heap.count - 1
         while child > 0 {

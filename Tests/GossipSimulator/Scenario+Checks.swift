@@ -83,10 +83,10 @@ extension Scenario {
     }
 
     /// Where nothing cut nodes off, no healthy one was called failed.
-    func checkWrongs() {
-        guard Fault.cutting.isDisjoint(with: faults), !isLossHigh, cluster.wrongfulFailures > 0
+    func checkFalseFailures() {
+        guard Fault.cutting.isDisjoint(with: faults), !isLossHigh, cluster.falseFailures > 0
         else { return }
-        report("healthy members were held to have failed, \(cluster.wrongfulFailures) times")
+        report("healthy members were held to have failed, \(cluster.falseFailures) times")
     }
 
     /// Who sees what, for people.

@@ -12,17 +12,17 @@ extension Scenario {
                 node.criticalEvery = isLucky(oneIn: 2) ? 20 : 0
             }
         }
-        if faults.contains(.links) { cluster.weather.badLinks = 0.1 }
+        if faults.contains(.links) { cluster.conditions.badLinks = 0.1 }
         if faults.contains(.clock), let wrong = cluster.nodes.randomElement(using: &chance) {
             wrong.clockOffset = .milliseconds(draw(-900...900))
             wrong.drift = draw(-100...100)
         }
-        if faults.contains(.delay) { cluster.weather.spread = 20_000 }
+        if faults.contains(.delay) { cluster.conditions.spread = 20_000 }
     }
 
     func cause(_ fault: Fault) {
         switch fault {
-        case .loss, .delay, .duplication, .small, .streams: changeWeather(fault)
+        case .loss, .delay, .duplication, .small, .streams: changeConditions(fault)
         case .oneway, .cut, .partition: divide(fault)
         case .crash, .disk, .move, .leave: end(fault)
         case .stall, .starve: slow(fault)
@@ -42,17 +42,17 @@ extension Scenario {
         }
     }
 
-    private func changeWeather(_ fault: Fault) {
+    private func changeConditions(_ fault: Fault) {
         switch fault {
         case .loss:
             let loss = [0, 0.01, 0.05, 0.1, 0.3][draw(0...4)]
             if loss > 0.05 { isLossHigh = true }
-            cluster.weather.loss = loss
+            cluster.conditions.loss = loss
         case .delay:
-            cluster.weather.latency = isLucky(oneIn: 3) ? 1_000...120_000 : 100...900
-        case .duplication: cluster.weather.duplication = isLucky(oneIn: 2) ? 0.2 : 0
-        case .small: cluster.weather.longest = isLucky(oneIn: 3) ? 600 : .max
-        case .streams: cluster.weather.isStreamLost = isLucky(oneIn: 3)
+            cluster.conditions.latency = isLucky(oneIn: 3) ? 1_000...120_000 : 100...900
+        case .duplication: cluster.conditions.duplication = isLucky(oneIn: 2) ? 0.2 : 0
+        case .small: cluster.conditions.longest = isLucky(oneIn: 3) ? 600 : .max
+        case .streams: cluster.conditions.isStreamLost = isLucky(oneIn: 3)
         default: break
         }
     }
@@ -65,12 +65,12 @@ extension Scenario {
         case .oneway:
             let link = Link(from: nodes[0], to: nodes[1])
             cluster.cuts.insert(link)
-            mendings[end, default: []].append { [cluster] in cluster.cuts.remove(link) }
+            scheduledRepairs[end, default: []].append { [cluster] in cluster.cuts.remove(link) }
         case .cut:
             cluster.cut(nodes[0], nodes[1])
         case .partition:
             for index in nodes.prefix(draw(1...nodes.count - 1)) { cluster.nodes[index].island = 1 }
-            mendings[end, default: []].append { [cluster] in
+            scheduledRepairs[end, default: []].append { [cluster] in
                 for node in cluster.nodes { node.island = 0 }
             }
         default: break
@@ -82,14 +82,14 @@ extension Scenario {
         // The first two are those whose addresses everybody starts with.
         guard fault != .move || node.index > 1, node.index < originals else { return }
         if fault == .leave {
-            cluster.tell(.leave, on: node.index)
+            cluster.sendEvent(.leave, on: node.index)
         } else {
             cluster.crash(node.index)
         }
         guard !isLucky(oneIn: 4) else { return }
         let address = PeerAddress("10.0.1.\(draw(0...9_999)):7946")
         let isFree = cluster.place(at: address) == nil
-        mendings[round + draw(1...8), default: []].append { [cluster, originals] in
+        scheduledRepairs[round + draw(1...8), default: []].append { [cluster, originals] in
             guard !node.isUp else { return }
             cluster.restart(
                 node.index,
@@ -148,21 +148,21 @@ extension Scenario {
                 targetLife: target.life
             )
         )
-        cluster.tell(.sendSignal(.kill(order), to: target.name), on: teller.index)
+        cluster.sendEvent(.sendSignal(.kill(order), to: target.name), on: teller.index)
     }
 
     private func speak() {
         guard isLucky(oneIn: 2), let node = anyLive() else { return }
         let load = MemberLoad(running: UInt32(draw(0...9)), slots: 10)
-        cluster.tell(.load(load), on: node.index)
+        cluster.sendEvent(.load(load), on: node.index)
         guard isLucky(oneIn: 4) else { return }
-        cluster.tell(.flags(isLucky(oneIn: 2) ? .draining : []), on: node.index)
-        cluster.tell(.zoneData("2026\(isLucky(oneIn: 2) ? "a" : "b")"), on: node.index)
+        cluster.sendEvent(.flags(isLucky(oneIn: 2) ? .draining : []), on: node.index)
+        cluster.sendEvent(.zoneData("2026\(isLucky(oneIn: 2) ? "a" : "b")"), on: node.index)
     }
 
     /// Ends all troubles, and brings back most of those that are down.
     func heal() {
-        cluster.weather = Weather()
+        cluster.conditions = NetworkConditions()
         cluster.cuts = []
         cluster.isStoreUp = true
         for node in cluster.nodes {

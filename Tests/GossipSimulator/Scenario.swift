@@ -32,7 +32,7 @@ package final class Scenario {
     var chance: SeededGenerator
     var kills: [Kill] = []
     /// A direction or island that fixes itself at the end of the round with this number.
-    var mendings: [Int: [() -> Void]] = [:]
+    var scheduledRepairs: [Int: [() -> Void]] = [:]
     var round = 0
     var isLossHigh = false
 
@@ -78,7 +78,7 @@ package final class Scenario {
         cluster.run(for: .milliseconds(draw(0...5_000)))
         for round in 0..<draw(10...30) {
             self.round = round
-            for fix in mendings.removeValue(forKey: round) ?? [] { fix() }
+            for fix in scheduledRepairs.removeValue(forKey: round) ?? [] { fix() }
             for fault in faults { cause(fault) }
             commitSome()
             cluster.run(for: .milliseconds(draw(200...1_500)))
@@ -95,7 +95,7 @@ package final class Scenario {
             checkQuiet()
         }
         checkKills()
-        checkWrongs()
+        checkFalseFailures()
         return ScenarioOutcome(
             violations: cluster.violations,
             trace: cluster.trace,

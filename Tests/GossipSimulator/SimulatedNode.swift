@@ -59,11 +59,11 @@ package final class SimulatedNode {
     var isResumePlanned = false
     var behindSince: MonotonicInstant?
     /// For how many turns of its tailer it has known nobody.
-    var lonelyTurns = 0
+    var isolatedTurns = 0
     var sent = 0
     /// How often in a row it asked to be woken at once, and when last.
-    var hurries = 0
-    var hurried = MonotonicInstant(sinceBoot: .zero)
+    var immediateWakeUps = 0
+    var lastImmediateWakeUp = MonotonicInstant(sinceBoot: .zero)
     /// What this process handed on last.
     var lastAdvanced: Position?
 

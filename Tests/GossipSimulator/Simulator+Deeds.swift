@@ -59,7 +59,7 @@ extension Simulator {
         node.frozenUntil = time.advanced(by: duration)
     }
 
-    package func tell(_ event: GossipEvent, on index: Int) {
+    package func sendEvent(_ event: GossipEvent, on index: Int) {
         perform(event, on: nodes[index])
     }
 
@@ -113,9 +113,9 @@ extension Simulator {
     // Tailing the store.
 
     private static let tailers = 3
-    private static let behindPatience = Duration.seconds(1)
+    private static let lagTimeout = Duration.seconds(1)
     /// In turns of its tailer.
-    private static let lonelyPatience = 20
+    private static let isolatedTurnLimit = 20
 
     /// Tailers read the store's log at once; others once they have been behind for a second.
     func tail(_ node: SimulatedNode) {
@@ -131,15 +131,17 @@ extension Simulator {
             node.behindSince = time
             return
         }
-        if since.duration(to: time) >= Self.behindPatience { readStore(node) }
+        if since.duration(to: time) >= Self.lagTimeout { readStore(node) }
     }
 
     /// Every member writes its address into the list, so that one that finds nobody, since
     /// everybody it was told of has left, needs but reach the store.
     private func findOthersInStore(_ node: SimulatedNode) {
-        guard node.machine.members.count == 1 else { return node.lonelyTurns = 0 }
-        node.lonelyTurns += 1
-        guard isStoreUp, node.island == 0, node.lonelyTurns > Self.lonelyPatience else { return }
+        guard node.machine.members.count == 1 else { return node.isolatedTurns = 0 }
+        node.isolatedTurns += 1
+        guard isStoreUp, node.island == 0, node.isolatedTurns > Self.isolatedTurnLimit else {
+            return
+        }
         let others = nodes.filter { $0 !== node }.map(\.address)
         if !others.isEmpty { perform(.addContacts(others), on: node) }
     }

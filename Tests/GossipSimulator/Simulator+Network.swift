@@ -17,14 +17,16 @@ extension Simulator {
         if node.isNewer { packet += [0x7E, 3, 1, 2, 3] }
         if node.criticalEvery > 0, node.sent % node.criticalEvery == 0 { packet += [0x80, 0] }
         note(packet)
-        guard let target = place(of: address, from: node), packet.count <= weather.longest else {
+        guard let target = place(of: address, from: node), packet.count <= conditions.longest else {
             return
         }
         let link = Link(from: node.index, to: target)
-        let copies = Double.random(in: 0..<1, using: &chance) < weather.duplication ? 2 : 1
+        let copies = Double.random(in: 0..<1, using: &chance) < conditions.duplication ? 2 : 1
         for _ in 0..<copies where !isLost(on: link) {
-            let extra = weather.spread > 0 ? Int(link.lot(seed) * Double(weather.spread)) : 0
-            let took = Int.random(in: weather.latency, using: &chance) + extra
+            let extra =
+                conditions.spread > 0
+                ? Int(link.randomFraction(seed) * Double(conditions.spread)) : 0
+            let took = Int.random(in: conditions.latency, using: &chance) + extra
             later(
                 .bytes(packet, from: node.address),
                 target,
@@ -35,8 +37,10 @@ extension Simulator {
     }
 
     private func isLost(on link: Link) -> Bool {
-        var loss = weather.loss
-        if weather.badLinks > 0, link.lot(~seed) < weather.badLinks { loss = max(loss, 0.5) }
+        var loss = conditions.loss
+        if conditions.badLinks > 0, link.randomFraction(~seed) < conditions.badLinks {
+            loss = max(loss, 0.5)
+        }
         return loss > 0 && Double.random(in: 0..<1, using: &chance) < loss
     }
 
@@ -62,7 +66,7 @@ extension Simulator {
 
     /// The node that a stream to `address` reaches: that takes both directions.
     private func partner(at address: PeerAddress, of node: SimulatedNode) -> Int? {
-        guard let place = place(of: address, from: node), !weather.isStreamLost,
+        guard let place = place(of: address, from: node), !conditions.isStreamLost,
             cuts.isEmpty || !cuts.contains(Link(from: place, to: node.index))
         else { return nil }
         return place
@@ -81,7 +85,7 @@ extension Simulator {
             return later(failure, node.index, node.life, after: .milliseconds(700))
         }
         if case .ping = request {
-            let trip = Duration.microseconds(Int64(2 * weather.latency.lowerBound))
+            let trip = Duration.microseconds(Int64(2 * conditions.latency.lowerBound))
             later(.event(.connected(number)), node.index, node.life, after: trip)
         }
         let item = SimulatedNode.Item.request(number, coded, from: node.index, life: node.life)

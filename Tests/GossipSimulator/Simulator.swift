@@ -6,7 +6,7 @@ package import Vocabulary
 /// Nodes, a network between them and a store, in virtual time; the seed decides everything.
 package final class Simulator {
     package internal(set) var nodes: [SimulatedNode] = []
-    package var weather = Weather()
+    package var conditions = NetworkConditions()
     /// Directions in which nothing arrives, though everybody else reaches both ends.
     package var cuts: Set<Link> = []
     package var store = ModelList()
@@ -24,7 +24,7 @@ package final class Simulator {
     /// A digest of everything that was ever sent, and when.
     package internal(set) var trace: UInt64 = 0
     /// How often a member was held to have failed though nothing was wrong with it.
-    package private(set) var wrongfulFailures = 0
+    package private(set) var falseFailures = 0
     /// How often a member was held to have failed whose process was there, whatever its state.
     package private(set) var failures = 0
     /// What must never be and was.
@@ -35,7 +35,7 @@ package final class Simulator {
     var places: [PeerAddress: Int] = [:]
     var sheets: [UInt64: (asker: Int, life: Int, number: UInt64)] = [:]
     var sheetCount: UInt64 = 0
-    private var agenda = Agenda<(node: Int, life: Int, item: SimulatedNode.Item)>()
+    private var eventQueue = EventQueue<(node: Int, life: Int, item: SimulatedNode.Item)>()
 
     /// - Parameters:
     ///   - count: How many nodes, none of them started.
@@ -110,7 +110,7 @@ package final class Simulator {
     package func run(for duration: Duration) {
         let end = time.advanced(by: duration)
         let limit = end.nanoseconds
-        while let due = agenda.next, due <= limit { step() }
+        while let due = eventQueue.next, due <= limit { step() }
         time = end
     }
 
@@ -132,7 +132,7 @@ package final class Simulator {
     // The world.
 
     private func step() {
-        guard let (due, entry) = agenda.pop() else { return }
+        guard let (due, entry) = eventQueue.pop() else { return }
         if due > time.nanoseconds { time = MonotonicInstant(sinceBoot: .nanoseconds(due)) }
         let node = nodes[entry.node]
         guard node.isUp, node.life == entry.life else { return }
@@ -223,16 +223,17 @@ package final class Simulator {
             }
             node.lastAdvanced = position
             node.reached.append((position, time))
-        case .membersChanged: countWrongs(on: node)
+        case .membersChanged: countFalseFailures(on: node)
         case .adoptBootEpoch(let epoch): node.bootEpoch = epoch
         case .report(let note): node.notes.append(note)
         case .left:
             node.hasLeft = true
             crash(node.index)
         case .wake(let due):
-            node.hurries = due <= time && node.hurried == time ? node.hurries + 1 : 0
-            node.hurried = time
-            guard node.hurries < 100 else {
+            node.immediateWakeUps =
+                due <= time && node.lastImmediateWakeUp == time ? node.immediateWakeUps + 1 : 0
+            node.lastImmediateWakeUp = time
+            guard node.immediateWakeUps < 100 else {
                 violations.append("\(node.name) wants to be woken all the time")
                 return crash(node.index)
             }
@@ -240,7 +241,7 @@ package final class Simulator {
         }
     }
 
-    private func countWrongs(on node: SimulatedNode) {
+    private func countFalseFailures(on node: SimulatedNode) {
         guard nodes.count <= 100 else { return }
         let failed = node.machine.members.filter { $0.state == .failed }
         for member in failed {
@@ -256,7 +257,7 @@ package final class Simulator {
             if accused.isUp, accused.island == node.island, accused.frozenUntil == nil,
                 accused.bootEpoch == member.bootEpoch, accused.troubledUntil <= time
             {
-                wrongfulFailures += 1
+                falseFailures += 1
             }
         }
     }
@@ -264,7 +265,7 @@ package final class Simulator {
     // When things happen.
 
     func add(_ item: SimulatedNode.Item, to node: SimulatedNode, at due: MonotonicInstant) {
-        agenda.add((node.index, node.life, item), at: max(due, time).nanoseconds)
+        eventQueue.add((node.index, node.life, item), at: max(due, time).nanoseconds)
     }
 
     /// Lets `item` happen in `delay`, or when the network has carried it.
@@ -274,9 +275,9 @@ package final class Simulator {
         _ life: Int,
         after delay: Duration? = nil
     ) {
-        let microseconds = Int64(Int.random(in: weather.latency, using: &chance))
+        let microseconds = Int64(Int.random(in: conditions.latency, using: &chance))
         let wait = delay.map(\.nanoseconds) ?? microseconds * 1_000
-        agenda.add((node, life, item), at: time.nanoseconds + wait)
+        eventQueue.add((node, life, item), at: time.nanoseconds + wait)
     }
 }
 

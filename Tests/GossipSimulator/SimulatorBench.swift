@@ -69,16 +69,16 @@ package enum SimulatorBench {
     /// An event loop that knows no protocol: each event is taken from the heap, and one comes in
     /// its place; a packet's bytes are copied when it is sent and when it arrives.
     private static func run(events: Int, packets: Int, of size: Int, depth: Int) {
-        var agenda = Agenda<(node: Int, life: Int, bytes: [UInt8])>()
+        var eventQueue = EventQueue<(node: Int, life: Int, bytes: [UInt8])>()
         var chance = SeededGenerator(seed: 1)
         for node in 0..<depth {
-            agenda.add((node, 0, []), at: Int64(chance.next() % 500_000_000))
+            eventQueue.add((node, 0, []), at: Int64(chance.next() % 500_000_000))
         }
         let body = [UInt8](repeating: 7, count: size)
         var sent = 0
         var sum = 0
         for _ in 0..<events {
-            guard let (due, entry) = agenda.pop() else { return }
+            guard let (due, entry) = eventQueue.pop() else { return }
             var arrived: [UInt8] = []
             arrived.append(contentsOf: entry.bytes)
             sum &+= arrived.count
@@ -87,7 +87,7 @@ package enum SimulatorBench {
                 next.append(contentsOf: body)
                 sent += 1
             }
-            agenda.add((entry.node, 0, next), at: due + Int64(chance.next() % 500_000_000))
+            eventQueue.add((entry.node, 0, next), at: due + Int64(chance.next() % 500_000_000))
         }
         precondition(sum >= 0)
     }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// What every link does, and how links differ.
-package struct Weather: Equatable, Sendable {
+package struct NetworkConditions: Equatable, Sendable {
     /// The share of packets that are lost.
     package var loss: Double
     /// The share of packets that arrive twice.
@@ -49,7 +49,7 @@ package struct Link: Hashable, Sendable {
     }
 
     /// The same number for the same direction under the same seed, evenly spread below 1.
-    func lot(_ seed: UInt64) -> Double {
+    func randomFraction(_ seed: UInt64) -> Double {
         let mixed = SeededGenerator.mixed(seed ^ UInt64(from) << 32 ^ UInt64(to))
         return Double(mixed >> 11) / Double(UInt64(1) << 53)
     }

@@ -39,7 +39,7 @@ import Vocabulary
             cluster.run(for: .seconds(4))
             var chance = SeededGenerator(seed: seed)
             for round in 0..<60 {
-                cluster.weather = Weather(
+                cluster.conditions = NetworkConditions(
                     loss: round % 3 == 0 ? 0.4 : 0.1,
                     duplication: 0.1,
                     latency: 100...30_000
@@ -54,7 +54,7 @@ import Vocabulary
                 cluster.run(for: .milliseconds(100))
                 #expect(cluster.areListsPrefixes, "seed \(seed), round \(round)")
             }
-            cluster.weather = Weather()
+            cluster.conditions = NetworkConditions()
             let took = cluster.run(
                 until: { $0.areListsEqual && $0.areViewsEqual },
                 atMost: .seconds(30)
@@ -101,7 +101,7 @@ import Vocabulary
         cluster.storeEpoch = 2
         let batch = cluster.commitSilently(body: 50)
         _ = cluster.nodes[2].list.apply([batch])
-        cluster.tell(.published(batch), on: 2)
+        cluster.sendEvent(.published(batch), on: 2)
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(5))
         #expect(took != nil)
         #expect(
@@ -118,7 +118,7 @@ import Vocabulary
         for _ in 0..<5 { cluster.commitSilently() }
         let missed = cluster.store.changes(after: .zero, limit: 100) ?? []
         _ = cluster.nodes[4].list.apply(missed)
-        cluster.tell(.advanced(cluster.nodes[4].list.position), on: 4)
+        cluster.sendEvent(.advanced(cluster.nodes[4].list.position), on: 4)
         cluster.run(for: .milliseconds(200))
         #expect(cluster.areListsEqual)
     }
@@ -177,10 +177,10 @@ import Vocabulary
         let cluster = Simulator(4, seed: 8)
         cluster.startAll()
         cluster.run(for: .seconds(3))
-        cluster.weather.loss = 1
+        cluster.conditions.loss = 1
         cluster.commit(on: 0)
         cluster.run(for: .milliseconds(400))
-        cluster.weather.loss = 0
+        cluster.conditions.loss = 0
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(3))
         #expect(took != nil)
     }
@@ -190,11 +190,11 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(5))
         // The head of what a member never got rides on its probes, but nobody answers a stream.
-        cluster.weather.isStreamLost = true
-        cluster.weather.loss = 1
+        cluster.conditions.isStreamLost = true
+        cluster.conditions.loss = 1
         cluster.commit(on: 0)
         cluster.run(for: .milliseconds(500))
-        cluster.weather.loss = 0
+        cluster.conditions.loss = 0
         cluster.run(for: .milliseconds(1_500))
         #expect(cluster.nodes.allSatisfy { $0.storeAsked == 0 })
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(6))
@@ -293,8 +293,12 @@ import Vocabulary
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(2))
-            cluster.weather = Weather(loss: 0.2, duplication: 0.3, latency: 100...5_000)
-            cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
+            cluster.conditions = NetworkConditions(
+                loss: 0.2,
+                duplication: 0.3,
+                latency: 100...5_000
+            )
+            cluster.sendEvent(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
             cluster.run(for: .seconds(1))
             #expect(cluster.nodes[2].delivered == [.kill(order)], "seed \(seed)")
             #expect(cluster.nodes[1].delivered.isEmpty)
@@ -306,7 +310,7 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(2))
         cluster.crash(2)
-        cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
+        cluster.sendEvent(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
         cluster.run(for: .seconds(2))
         #expect(cluster.nodes[0].notes == [.killUnacknowledged(order.run, by: NodeName("n2"))])
     }
@@ -321,8 +325,8 @@ import Vocabulary
                 through: Instant(unixMilliseconds: 1_763_702_400_000 + Int64($0 % 3) * 60_000)
             )
         }
-        cluster.tell(.sendSignal(.settled(shards), to: nil), on: 1)
-        cluster.tell(.sendSignal(.pendingStarts, to: nil), on: 1)
+        cluster.sendEvent(.sendSignal(.settled(shards), to: nil), on: 1)
+        cluster.sendEvent(.sendSignal(.pendingStarts, to: nil), on: 1)
         cluster.run(for: .milliseconds(100))
         for index in [0, 2, 3, 4] {
             let settled = cluster.nodes[index].delivered.flatMap { signal -> [SettledShard] in

@@ -130,8 +130,8 @@ import Vocabulary
         lie.version.incarnation = .max - 1
         lie.version.state = .failed
         let claim = Frame.statement(Statement(lie, by: NodeName("n1")))
-        cluster.tell(.packet([claim], from: cluster.nodes[1].address), on: 0)
-        cluster.tell(.flags(.draining), on: 0)
+        cluster.sendEvent(.packet([claim], from: cluster.nodes[1].address), on: 0)
+        cluster.sendEvent(.flags(.draining), on: 0)
         cluster.run(for: .seconds(1))
         let after = cluster.nodes[1].machine.members.first { $0.name == NodeName("n0") }
         #expect(after?.flags == .draining)
@@ -179,7 +179,7 @@ import Vocabulary
                 bytes[place] = UInt8.random(in: 0...255, using: &chance)
             }
             guard let frames = try? PacketCodec.decode(bytes) else { continue }
-            cluster.tell(.packet(frames, from: PeerAddress("10.0.0.9:1")), on: 0)
+            cluster.sendEvent(.packet(frames, from: PeerAddress("10.0.0.9:1")), on: 0)
             cluster.run(for: .milliseconds(50))
             told += 1
         }

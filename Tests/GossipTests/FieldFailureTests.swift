@@ -56,7 +56,7 @@ import Vocabulary
     /// Class: nobody dials those that left, though they are back where nobody heard of it.
     @Test func `those that left are found again where nobody heard of their return`() {
         let cluster = joined(5, seed: 3)
-        for index in 0..<3 { cluster.tell(.leave, on: index) }
+        for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
         cluster.run(for: .seconds(3))
         for index in 3..<5 { cluster.nodes[index].island = 1 }
         for index in 0..<3 { cluster.restart(index, keepsList: true) }
@@ -83,7 +83,7 @@ import Vocabulary
     /// Class: a firewall that passes only TCP.
     @Test func `members without datagrams join, refute a suspicion and leave`() {
         let cluster = Simulator(3, seed: 4, seeds: 2)
-        cluster.weather.loss = 1
+        cluster.conditions.loss = 1
         for index in 0..<3 { cluster.start(index) }
         cluster.run(for: .seconds(30))
         #expect(cluster.member(2, seenBy: 0)?.isStreamOnly == true)
@@ -93,14 +93,14 @@ import Vocabulary
         }
         suspect.version.state = .suspect
         let rumour = Frame.statement(Statement(suspect, by: NodeName("other")))
-        cluster.tell(.packet([rumour], from: stranger), on: 0)
+        cluster.sendEvent(.packet([rumour], from: stranger), on: 0)
         #expect(cluster.state(of: 2, seenBy: 0) == .suspect)
         let failure = cluster.run(
             until: { $0.state(of: 2, seenBy: 0) == .failed },
             atMost: .seconds(30)
         )
         #expect(failure == nil && cluster.state(of: 2, seenBy: 0) == .alive)
-        cluster.tell(.leave, on: 2)
+        cluster.sendEvent(.leave, on: 2)
         cluster.run(for: .seconds(30))
         #expect(cluster.state(of: 2, seenBy: 0) == .left)
     }
@@ -109,7 +109,7 @@ import Vocabulary
     @Test func `a newcomer at a wrong address is told of as unreachable and not as a member`() {
         let cluster = joined(3, seed: 5)
         let lost = claim("n9", at: "172.17.0.2:7946", .alive, by: "n9")
-        cluster.tell(.packet([lost], from: stranger), on: 0)
+        cluster.sendEvent(.packet([lost], from: stranger), on: 0)
         cluster.run(for: .seconds(5))
         #expect(
             cluster.nodes[0].notes.contains(
@@ -133,7 +133,7 @@ import Vocabulary
                 boot: 1_000 + UInt64(round / 100),
                 state
             )
-            cluster.tell(.packet([frame], from: stranger), on: 0)
+            cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         }
         #expect(cluster.nodes[0].machine.gauges.broadcasts <= 5)
     }
@@ -143,7 +143,7 @@ import Vocabulary
         let cluster = joined(3, seed: 7)
         for index in 0..<5_000 {
             let frame = claim("gone-\(index)", at: "10.8.0.\(index):1", .left)
-            cluster.tell(.packet([frame], from: stranger), on: 0)
+            cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         }
         #expect(cluster.nodes[0].machine.gauges.members <= 2 + 2 * 64)
         cluster.run(for: .seconds(130))
@@ -160,7 +160,7 @@ import Vocabulary
             }
         )
         let frame = claim("n9", .alive, by: "n1", tags: tags)
-        cluster.tell(.packet([frame], from: stranger), on: 0)
+        cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         cluster.run(for: .milliseconds(300))
         #expect(cluster.nodes[0].machine.gauges.broadcasts == 0)
         cluster.run(for: .seconds(3))
@@ -172,11 +172,11 @@ import Vocabulary
     @Test func `a member that left is not brought back by who still believes it alive`() {
         let cluster = joined(4, seed: 9)
         guard let old = cluster.member(3, seenBy: 0) else { return #expect(Bool(false)) }
-        cluster.tell(.leave, on: 3)
+        cluster.sendEvent(.leave, on: 3)
         cluster.run(for: .seconds(2))
         for _ in 0..<50 {
             let frame = Frame.statement(Statement(old, by: NodeName("n1")))
-            cluster.tell(.packet([frame], from: stranger), on: 0)
+            cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         }
         cluster.run(for: .seconds(2))
         for index in 0..<3 { #expect(cluster.state(of: 3, seenBy: index) == .left) }
@@ -229,7 +229,7 @@ import Vocabulary
     /// Class: heavy loss ends in everybody accusing everybody.
     @Test func `a fifth of all packets lost makes few suspects and no dead`() {
         let cluster = joined(30, seed: 13)
-        cluster.weather.loss = 0.2
+        cluster.conditions.loss = 0.2
         cluster.run(for: .seconds(60))
         #expect(cluster.failures == 0)
         #expect(cluster.violations.isEmpty)

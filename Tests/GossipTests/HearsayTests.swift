@@ -11,7 +11,7 @@ import Vocabulary
 
     private var isHearsay: Bool? { roster[name]?.member.isKnownIndirectly }
 
-    private mutating func tell(life: UInt64, incarnation: UInt32) {
+    private mutating func sendEvent(life: UInt64, incarnation: UInt32) {
         let standing = MemberVersion(bootEpoch: life, incarnation: incarnation, state: .alive)
         let member = Member(name: name, role: .node, address: PeerAddress("a"), version: standing)
         let statement = Statement(member, by: NodeName("n2"))
@@ -20,11 +20,11 @@ import Vocabulary
 
     @Test mutating func `each life of a member is hearsay until its first sign`() {
         for life: UInt64 in 1...2 {
-            tell(life: life, incarnation: 0)
-            tell(life: life, incarnation: 1)
+            sendEvent(life: life, incarnation: 0)
+            sendEvent(life: life, incarnation: 1)
             #expect(isHearsay == true)
             roster.recordStatus(Sender(name: name, bootEpoch: life, position: .start))
-            tell(life: life, incarnation: 2)
+            sendEvent(life: life, incarnation: 2)
             #expect(isHearsay == false)
         }
     }

@@ -20,9 +20,13 @@ import Vocabulary
         for seed in 1...24 as ClosedRange<UInt64> {
             let cluster = Simulator(8, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.2, duplication: 0.1, latency: 100...60_000)
+            cluster.conditions = NetworkConditions(
+                loss: 0.2,
+                duplication: 0.1,
+                latency: 100...60_000
+            )
             cluster.run(for: .seconds(20))
-            cluster.weather = Weather()
+            cluster.conditions = NetworkConditions()
             let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(20))
             #expect(took != nil, "seed \(seed)")
         }
@@ -45,9 +49,9 @@ import Vocabulary
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = Simulator(10, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.05)
+            cluster.conditions = NetworkConditions(loss: 0.05)
             cluster.run(for: .seconds(40))
-            #expect(cluster.wrongfulFailures == 0, "seed \(seed)")
+            #expect(cluster.falseFailures == 0, "seed \(seed)")
         }
     }
 
@@ -174,14 +178,14 @@ import Vocabulary
         #expect(cluster.nodes[2].notes.contains { if case .stalled = $0 { true } else { false } })
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(15))
         #expect(took != nil)
-        #expect(cluster.wrongfulFailures == 0)
+        #expect(cluster.falseFailures == 0)
     }
 
     @Test func `shows a silent ephemeral node as having left, and takes it back`() {
         let cluster = Simulator(5, seed: 4)
         cluster.startAll()
-        cluster.tell(.tags(Member.Transience.ephemeral.tags), on: 3)
-        cluster.tell(.tags(Member.Transience.forgottenAfterStop.tags), on: 4)
+        cluster.sendEvent(.tags(Member.Transience.ephemeral.tags), on: 3)
+        cluster.sendEvent(.tags(Member.Transience.forgottenAfterStop.tags), on: 4)
         cluster.run(for: .seconds(5))
         for index in 3...4 { cluster.freeze(index, for: .seconds(60)) }
         cluster.run(for: .seconds(50))
@@ -230,7 +234,7 @@ import Vocabulary
         let cluster = Simulator(6, seed: 10)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.leave, on: 5)
+        cluster.sendEvent(.leave, on: 5)
         cluster.run(for: .seconds(1))
         #expect(cluster.nodes[5].hasLeft)
         for other in 0..<5 { #expect(cluster.state(of: 5, seenBy: other) == .left) }
@@ -264,7 +268,7 @@ import Vocabulary
         let cluster = Simulator(6, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.flags(.draining), on: 2)
+        cluster.sendEvent(.flags(.draining), on: 2)
         cluster.run(for: .seconds(1))
         for node in cluster.nodes {
             #expect(node.machine.members.first { $0.name == NodeName("n2") }?.flags == .draining)
@@ -275,8 +279,8 @@ import Vocabulary
         let cluster = Simulator(6, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.load(MemberLoad(running: 3, slots: 8)), on: 2)
-        cluster.tell(.zoneData("2026b", missing: ["US/Pacific", "GB"]), on: 2)
+        cluster.sendEvent(.load(MemberLoad(running: 3, slots: 8)), on: 2)
+        cluster.sendEvent(.zoneData("2026b", missing: ["US/Pacific", "GB"]), on: 2)
         cluster.run(for: .seconds(6))
         for node in cluster.nodes {
             let seen = node.machine.members.first { $0.name == NodeName("n2") }
@@ -348,7 +352,11 @@ import Vocabulary
         func trace(_ seed: UInt64) -> UInt64 {
             let cluster = Simulator(6, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.1, duplication: 0.05, latency: 100...20_000)
+            cluster.conditions = NetworkConditions(
+                loss: 0.1,
+                duplication: 0.05,
+                latency: 100...20_000
+            )
             for round in 0..<20 {
                 cluster.commit(on: round % 6)
                 cluster.run(for: .milliseconds(300))

@@ -29,19 +29,19 @@ private struct Publisher {
             tuning: tuning,
             seed: 1
         )
-        hear(.start)
+        handleEvent(.start)
         for number in 1..<20 {
             let name = NodeName("n\(number)")
             let address = PeerAddress("10.0.0.\(number):1")
             let statement = Statement(Simulator.member(name, address, bootEpoch: 5), by: name)
-            hear(.packet([.statement(statement)], from: address))
+            handleEvent(.packet([.statement(statement)], from: address))
         }
         // Probes are not what this is about: nobody answers, and within this time nobody is failed.
         pass(.milliseconds(50))
         sent = []
     }
 
-    mutating func hear(_ event: GossipEvent) {
+    mutating func handleEvent(_ event: GossipEvent) {
         for action in machine.handle(event, at: now) {
             switch action {
             case .send(let frames, let address):
@@ -49,7 +49,7 @@ private struct Publisher {
             case .wake(let due): alarms.append(due)
             case .apply(let batches):
                 _ = list.apply(batches)
-                hear(.applied(.applied(list.position)))
+                handleEvent(.applied(.applied(list.position)))
             default: break
             }
         }
@@ -61,7 +61,7 @@ private struct Publisher {
         while let due = alarms.min(), due <= end {
             alarms.removeAll { $0 <= due }
             now = max(now, due)
-            hear(.wake)
+            handleEvent(.wake)
         }
         now = end
     }
@@ -71,7 +71,7 @@ private struct Publisher {
     mutating func publish(body: Int) -> ChangeBatch {
         let batch = list.next(body: body)
         _ = list.apply([batch])
-        hear(.published(batch))
+        handleEvent(.published(batch))
         return batch
     }
 

@@ -193,8 +193,8 @@ import Vocabulary
         let batches = [cluster.commitSilently(), cluster.commitSilently()]
         var machine = cluster.nodes[1].machine
         let from = cluster.nodes[0].address
-        let heard = batches.map { ReceivedPacket([.batch($0)], from: from) }
-        let actions = machine.handle(.packets(heard), at: cluster.time)
+        let receivedPackets = batches.map { ReceivedPacket([.batch($0)], from: from) }
+        let actions = machine.handle(.packets(receivedPackets), at: cluster.time)
         let sent = actions.compactMap { action -> [Frame]? in
             guard case .send(let frames, _) = action else { return nil }
             let pushed = frames.filter { if case .batch = $0 { true } else { false } }

@@ -111,7 +111,7 @@ import Testing
 
     @Test func `is held up by its valve, so that no more comes than was asked for`() async throws {
         let count = 64
-        let flood = Flood(chunks: count)
+        let flood = LargeBody(chunks: count)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in
             HTTPResponse(status: 200, body: .stream(flood))
         }
@@ -143,7 +143,7 @@ import Testing
 }
 
 /// Chunks of 1 MiB.
-private final class Flood: HTTPBodyStream {
+private final class LargeBody: HTTPBodyStream {
     private let count: Mutex<Int>
 
     init(chunks: Int) {

@@ -6,7 +6,7 @@ import Testing
 import Vocabulary
 
 /// One store seen by two processes, with the words that tests are told in.
-final class Bench: Sendable {
+final class StoreFixture: Sendable {
     static let start = Instant(unixSeconds: 1_800_000_000)
 
     let clock = ManualClock(at: start)
@@ -27,7 +27,7 @@ final class Bench: Sendable {
     }
 
     /// Ends the process behind ``other``, whose session is `session`.
-    func loseOther(_ session: SessionID) async {
+    func killOtherProcess(_ session: SessionID) async {
         if let model = store as? InMemoryLeaseStore {
             await model.loseProcess(of: session)
         } else if let sqlite = other as? SQLiteLeaseStore {
@@ -83,7 +83,7 @@ final class Bench: Sendable {
         _ name: String = "job",
         body: String = "{}",
         expecting: EditExpectation = .any,
-        policy: ClaimPolicy = Bench.policy()
+        policy: ClaimPolicy = StoreFixture.policy()
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
             key: Self.key(name),
@@ -122,7 +122,7 @@ final class Bench: Sendable {
         return try await store.commit([edit], id: request(), author: "ann").records[0]
     }
 
-    /// A claim item for the next runs of `job`, `seconds` after the bench's start.
+    /// A claim item for the next runs of `job`, `seconds` after the fixture's start.
     func item(
         _ job: ObjectRecord,
         from: Int64 = 0,

@@ -9,29 +9,29 @@ import Vocabulary
         _ backEnd: BackEnd,
         nodes: Int
     ) async throws {
-        let bench = try Bench(backEnd)
-        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
+        let fixture = try StoreFixture(backEnd)
+        let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
         let claims: [(missed: [Int64], continuesThrough: Int64?, started: Int)] = [
             ([1, 2], 6, 2), ([3, 4], 6, 1), ([5, 6], nil, 0),
             ([7, 8, 9], 10, 3),
             // The catch-up before it was never reported as finished.
             ([11, 12, 13], nil, 3),
         ]
-        bench.advance(to: 60)
+        fixture.advance(to: 60)
         var cursor: Int64 = 0
-        let sessions = try await [bench.session("a"), bench.session("b")]
+        let sessions = try await [fixture.session("a"), fixture.session("b")]
         for (index, (missed, continuesThrough, started)) in claims.enumerated() {
-            var item = bench.item(job, from: cursor, runs: missed, cause: .catchUp)
-            item.catchUp = CatchUpLimit(3, continuesThrough: continuesThrough.map(Bench.at))
-            let (session, request) = (sessions[index % nodes], bench.request())
+            var item = fixture.item(job, from: cursor, runs: missed, cause: .catchUp)
+            item.catchUp = CatchUpLimit(3, continuesThrough: continuesThrough.map(StoreFixture.at))
+            let (session, request) = (sessions[index % nodes], fixture.request())
             // Twice, as after an answer that was lost.
             for _ in 1...2 {
-                let outcomes = try await bench.store.claim(session, id: request, items: [item])
+                let outcomes = try await fixture.store.claim(session, id: request, items: [item])
                 #expect(outcomes[0].grants.count == started, "\(missed)")
             }
             cursor = try #require(missed.last)
         }
-        let skips = [4, 5, 6].map { SkipRange.single(Bench.at($0), because: .limit) }
-        #expect(try await bench.skips(job) == skips)
+        let skips = [4, 5, 6].map { SkipRange.single(StoreFixture.at($0), because: .limit) }
+        #expect(try await fixture.skips(job) == skips)
     }
 }

@@ -19,7 +19,7 @@ import Vocabulary
     func `joins once, after the last attempt, with the results it names`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, diamond)
+        var flow = try await FlowFixture(backEnd, diamond)
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take("b"), as: .failed, ["rows": "1"])
@@ -28,13 +28,13 @@ import Vocabulary
         try await flow.end(flow.take(), ["rows": "2", "other": "x"])
         let joined = try await flow.take()
         #expect(joined.map(\.inputs) == [["after.b.rows": "2"]])
-        #expect(joined.first?.key.scheduledTime == Bench.at(60))
+        #expect(joined.first?.key.scheduledTime == StoreFixture.at(60))
         #expect(try await flow.skips("alarm") == [.after])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `joins once when two ends race`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "c": ["after": "a"], "d": ["after": ["b", "c"]]]
         )
@@ -50,8 +50,8 @@ import Vocabulary
                     retryDelay: .zero
                 )
             }
-            async let one = flow.bench.store.finish(flow.session, completions: [ends[0]])
-            async let other = flow.bench.other.finish(flow.session, completions: [ends[1]])
+            async let one = flow.fixture.store.finish(flow.session, completions: [ends[0]])
+            async let other = flow.fixture.other.finish(flow.session, completions: [ends[1]])
             _ = try await (one, other)
             #expect(try await flow.due() == ["d"])
             try await flow.end(flow.take())
@@ -61,7 +61,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `stops at a skip only what wants a success`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, diamond)
+        let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"), as: .skipped)
         #expect(try await flow.due() == ["tidy"])
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
@@ -69,13 +69,13 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `takes a lost run for a failure`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, diamond)
+        let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"))
         try await flow.take()
-        try await flow.bench.expire(flow.session)
-        _ = try await flow.bench.other.takeOver(
+        try await flow.fixture.expire(flow.session)
+        _ = try await flow.fixture.other.takeOver(
             flow.session,
-            by: flow.bench.session("heir"),
+            by: flow.fixture.session("heir"),
             limit: 10
         )
         #expect(try await flow.due() == ["alarm", "tidy"])
@@ -83,7 +83,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `retries only what failed and what follows`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, diamond)
+        let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take("c"), as: .failed)
         for _ in 1...2 { try await flow.end(flow.take()) }
@@ -98,11 +98,13 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `that is killed starts nothing more, until it is retried`(_ backEnd: BackEnd) async throws
     {
-        let flow = try await FlowBench(backEnd, diamond)
+        let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"))
         let open = try await flow.take("b")
         #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["b", "c"])
-        #expect(try await flow.bench.store.renew(flow.session).kills.map(\.run) == open.map(\.run))
+        #expect(
+            try await flow.fixture.store.renew(flow.session).kills.map(\.run) == open.map(\.run)
+        )
         try await flow.end(open, as: .killed)
         #expect(try await flow.due() == [])
         _ = try await flow.applyFlowOrder(FlowOrder.retry)
@@ -112,18 +114,18 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `passes over a paused job, and is backfilled as a whole`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, [:])
+        var flow = try await FlowFixture(backEnd, [:])
         try await flow.put(diamond, paused: "c")
         try await flow.end(flow.tick("a"))
         #expect(try await flow.skips("c") == [.paused])
         for _ in 1...2 { try await flow.end(flow.take()) }
         try await flow.put(diamond)
         let order = BackfillOrder(
-            job: Bench.key("a"),
-            scheduledTimes: [Bench.at(60)],
+            job: StoreFixture.key("a"),
+            scheduledTimes: [StoreFixture.at(60)],
             isRerun: true
         )
-        _ = try await flow.bench.store.backfill(order, id: flow.bench.request(), author: "ann")
+        _ = try await flow.fixture.store.backfill(order, id: flow.fixture.request(), author: "ann")
         try await flow.end(flow.take())
         #expect(try await flow.take().map(\.key.attempt) == [2, 1])
     }
@@ -132,8 +134,8 @@ import Vocabulary
     func `holds a scheduled job for the newest instant, up to within`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, pay)
-        for due in [Bench.at(60), Bench.at(120)] {
+        var flow = try await FlowFixture(backEnd, pay)
+        for due in [StoreFixture.at(60), StoreFixture.at(120)] {
             flow.snapshot.lastDue[due] = [UID("uid-a"): due]
         }
         try await flow.tick("pay")
@@ -141,28 +143,28 @@ import Vocabulary
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take("pay"))
         try await flow.tick("pay", minute: 2)
-        flow.bench.advance(to: 150)
+        flow.fixture.advance(to: 150)
         #expect(try await flow.take() == [])
         #expect(try await flow.skips("pay") == [.after])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `counts a run from before the jobs were tied`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, ["a": [:], "pay": [:]])
+        var flow = try await FlowFixture(backEnd, ["a": [:], "pay": [:]])
         try await flow.end(flow.tick("a"))
         try await flow.put(pay)
-        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.tick("pay")
         #expect(try await flow.take().count == 1)
     }
 
     @Test func `keeps a bounded number of steps, and numbers attempts beyond them`() async throws {
-        let flow = try await FlowBench(.sqlite, ["a": [:], "b": ["after": "a"]])
+        let flow = try await FlowFixture(.sqlite, ["a": [:], "b": ["after": "a"]])
         for minute: Int64 in 1...103 {
             try await flow.end(flow.tick("a", minute: minute))
             try await flow.end(flow.take(), as: .failed)
         }
-        #expect(try await flow.bench.store.ledger(under: "local/flow/").count == 202)
+        #expect(try await flow.fixture.store.ledger(under: "local/flow/").count == 202)
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["b"])
         #expect(try await flow.take().map(\.key.attempt) == [2])
     }

@@ -7,28 +7,28 @@ import Vocabulary
     private static let spec: Value = ["schedule": "* * * * *", "cooldown": "100s"]
 
     /// Its first run has ended at 70 s.
-    private func bench(
+    private func fixture(
         _ backEnd: BackEnd,
         _ more: [String: Value] = [:],
         ending state: RunState = .succeeded
-    ) async throws -> FlowBench {
-        let flow = try await FlowBench(backEnd, ["a": Self.spec.with(more)])
+    ) async throws -> FlowFixture {
+        let flow = try await FlowFixture(backEnd, ["a": Self.spec.with(more)])
         try await flow.tick("a")
         let first = try await flow.take()
-        flow.bench.advance(to: 70)
+        flow.fixture.advance(to: 70)
         try await flow.end(first, as: state)
         return flow
     }
 
     /// A claim may only move a start or divide it, so there are two.
-    private func starts(at seconds: Int64, _ flow: FlowBench) async throws -> [Grant] {
-        flow.bench.advance(to: seconds)
+    private func starts(at seconds: Int64, _ flow: FlowFixture) async throws -> [Grant] {
+        flow.fixture.advance(to: seconds)
         return try await flow.take() + flow.take()
     }
 
     @Test(arguments: BackEnd.allCases, [1, 2])
     func `starts an instant when the cooldown ends`(_ backEnd: BackEnd, parts: Int) async throws {
-        let flow = try await bench(backEnd, parts == 1 ? [:] : ["shards": .of(parts)])
+        let flow = try await fixture(backEnd, parts == 1 ? [:] : ["shards": .of(parts)])
         #expect(try await flow.tick("a", minute: 2) == [])
         #expect(try await starts(at: 169, flow) == [])
         let labels = try await starts(at: 170, flow).map(flow.label)
@@ -40,7 +40,11 @@ import Vocabulary
         _ backEnd: BackEnd,
         state: RunState
     ) async throws {
-        let flow = try await bench(backEnd, ["retries": 1, "node_loss": "retry(1)"], ending: state)
+        let flow = try await fixture(
+            backEnd,
+            ["retries": 1, "node_loss": "retry(1)"],
+            ending: state
+        )
         #expect(try await starts(at: 71, flow) == [])
         #expect(try await flow.due() == [], "nodes would ask for it all the time")
         try await flow.tick("a", minute: 2)
@@ -53,17 +57,17 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `does not count a run that nobody began`(_ backEnd: BackEnd) async throws {
-        let flow = try await bench(backEnd, ending: .returned)
+        let flow = try await fixture(backEnd, ending: .returned)
         #expect(try await starts(at: 71, flow).count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `lets a person start it, and counts from that end`(_ backEnd: BackEnd) async throws {
-        let flow = try await bench(backEnd)
+        let flow = try await fixture(backEnd)
         try await flow.tick("a", minute: 2)
-        _ = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        _ = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "li"
         )
         try await flow.end(starts(at: 130, flow))
@@ -73,7 +77,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `spaces a backfill out, in its order`(_ backEnd: BackEnd) async throws {
-        let flow = try await bench(backEnd)
+        let flow = try await fixture(backEnd)
         try await flow.backfill("a", [-120, -60])
         for (time, label) in [(Int64(170), "a -120"), (270, "a -60")] {
             #expect(try await starts(at: time - 1, flow) == [])
@@ -85,7 +89,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `has a backfill take turns with its schedule`(_ backEnd: BackEnd) async throws {
-        let flow = try await bench(backEnd)
+        let flow = try await fixture(backEnd)
         try await flow.backfill("a", [-120, -60])
         try await flow.tick("a", minute: 2)
         var labels: [String] = []
@@ -99,15 +103,17 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `meets a precondition by the run that has made it skip`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
         )
-        flow.snapshot.lastDue[Bench.at(120)] = [UID("uid-a"): Bench.at(120)]
+        flow.snapshot.lastDue[StoreFixture.at(120)] = [UID("uid-a"): StoreFixture.at(120)]
         try await flow.tick("a")
         let long = try await flow.take()
         try await flow.tick("a", minute: 2)
-        _ = try await flow.claim([flow.bench.item(#require(flow.jobs["pay"]), from: 0, runs: [120])]
+        _ = try await flow.claim([
+            flow.fixture.item(#require(flow.jobs["pay"]), from: 0, runs: [120])
+        ]
         )
         #expect(try await flow.take() == [])
         try await flow.end(long)
@@ -119,7 +125,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         edited: Value
     ) async throws {
-        var flow = try await bench(backEnd, ["cooldown": "30d", "retries": 1], ending: .failed)
+        var flow = try await fixture(backEnd, ["cooldown": "30d", "retries": 1], ending: .failed)
         #expect(try await starts(at: 71, flow) == [])
         try await flow.put(["a": edited])
         try await flow.tick("a", minute: 2)
@@ -128,7 +134,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `goes by a shorter one from its next instant on`(_ backEnd: BackEnd) async throws {
-        var flow = try await bench(backEnd, ["cooldown": "1d"])
+        var flow = try await fixture(backEnd, ["cooldown": "1d"])
         try await flow.tick("a", minute: 2)
         try await flow.put(["a": Self.spec])
         try await flow.tick("a", minute: 3)

@@ -99,7 +99,7 @@ final class CuttingProxy: Sendable {
             close(client)
             return
         }
-        let swallowing = Swallowing()
+        let swallowing = ResponseFilter()
         Thread.detachNewThread {
             var request: [UInt8] = []
             Self.pump(from: client, to: server) { bytes in
@@ -174,7 +174,7 @@ final class CuttingProxy: Sendable {
     }
 
     /// What becomes of the answers on one connection.
-    private final class Swallowing: Sendable {
+    private final class ResponseFilter: Sendable {
         private let state = Mutex<(cut: Cut?, isAnswered: Bool)>((nil, true))
 
         /// Whether the next bytes of the client begin a request.

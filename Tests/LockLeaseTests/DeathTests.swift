@@ -20,10 +20,10 @@ import Vocabulary
     func `is known to be gone at once, and its claims stay`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [], policy: Bench.policy(nodeLoss: .retry(limit: 1)))
+            change: .put(body: [], policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
         )
         let job = try await store.commit([edit], id: RequestID("1"), author: "ann").records[0]
         await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String] in
@@ -35,7 +35,7 @@ import Vocabulary
                 address: ""
             )
             let session = try await mine.openSession(identity, term: .seconds(10))
-            guard let job = try await mine.object(Bench.key("job")) else { return }
+            guard let job = try await mine.object(StoreFixture.key("job")) else { return }
             let next = job.createdAt.advanced(by: .milliseconds(1))
             let plan = PlannedRun(scheduledTime: next, run: RunID("run-1"), cause: .schedule)
             let item = ClaimItem(
@@ -70,7 +70,7 @@ import Vocabulary
             kill(getpid(), SIGKILL)
         }
         #expect(try await store.identify().writes == before.writes)
-        _ = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        _ = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         #expect(try await store.identify().writes == before.writes + 1)
     }
 }

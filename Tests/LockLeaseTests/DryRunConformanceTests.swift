@@ -11,25 +11,25 @@ import Vocabulary
         case runningQuota, startsQuota
     }
 
-    private struct Scene {
-        let bench: Bench
+    private struct BlockedStart {
+        let fixture: StoreFixture
         let session: SessionID
 
         func put(_ name: String, _ change: (inout Job) -> Void) async throws -> ObjectRecord {
             var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
             job.spec.overlap = .allow(limit: nil)
             change(&job)
-            return try await bench.put(name, policy: ClaimPolicy(job))
+            return try await fixture.put(name, policy: ClaimPolicy(job))
         }
 
         @discardableResult
         func queue(_ job: ObjectRecord) async throws -> PendingStart {
-            try await bench.store.addManualStart(job.key, id: bench.request(), author: "ann")
+            try await fixture.store.addManualStart(job.key, id: fixture.request(), author: "ann")
         }
 
         @discardableResult
         func run(_ job: ObjectRecord) async throws -> Grant {
-            try await bench.claim(session, bench.item(job, queue(job))).grant()
+            try await fixture.claim(session, fixture.item(job, queue(job))).grant()
         }
 
         /// Makes a job with a waiting start, and returns it with the expected refusal.
@@ -48,7 +48,7 @@ import Vocabulary
                 running: obstacle == .runningQuota ? 1 : nil,
                 starts: obstacle == .startsQuota ? 1 : nil
             )
-            try await bench.store.post([
+            try await fixture.store.post([
                 PoolLimit.write(obstacle == .rate ? 9 : 1, for: pool), quota.write(for: "default"),
                 PoolLimit.write(rate: obstacle == .rate ? rate : nil, for: pool),
             ])
@@ -59,21 +59,22 @@ import Vocabulary
             case .deletedJobInPool, .rate, .runningQuota, .startsQuota: try await run(other)
             case .pause, .backoff, .cooldown:
                 let delay: Duration = obstacle == .backoff ? .seconds(60) : .zero
-                try await bench.finish(session, run(job), as: .failed, retryDelay: delay)
+                try await fixture.finish(session, run(job), as: .failed, retryDelay: delay)
                 if obstacle == .pause {
                     job = try await put("job") { $0.pause = Pause(reason: "", since: .epoch) }
                 }
                 let refusal: ClaimRefusal =
                     obstacle == .pause
-                    ? .paused : obstacle == .backoff ? .notDue : .cooldown(until: Bench.at(90))
+                    ? .paused
+                    : obstacle == .backoff ? .notDue : .cooldown(until: StoreFixture.at(90))
                 return (job, refusal)
             }
-            if obstacle == .deletedJobInPool { try await bench.delete("other") }
+            if obstacle == .deletedJobInPool { try await fixture.delete("other") }
             try await queue(job)
             let refusals: [Obstacle: ClaimRefusal] = [
                 .overlap: .overlap, .deletedJobInPool: .fullPool("db", limit: 1),
                 .olderStartInPool: .reservedPool("db", limit: 1),
-                .rate: .poolRate("db", rate, until: Bench.at(3_600)),
+                .rate: .poolRate("db", rate, until: StoreFixture.at(3_600)),
                 .runningQuota: .runningQuota(limit: 1), .startsQuota: .startsQuota(limit: 1),
             ]
             return (job, refusals[obstacle])
@@ -85,18 +86,18 @@ import Vocabulary
         _ backEnd: BackEnd,
         _ obstacle: Obstacle
     ) async throws {
-        let bench = try Bench(backEnd)
-        let scene = Scene(bench: bench, session: try await bench.session())
-        let backlog = try await scene.put("backlog") { $0.spec.overlap = .forbid }
-        let times = (1...2 * ClaimQuery.startLimit).map { Bench.at(Int64($0) - 1_000) }
+        let fixture = try StoreFixture(backEnd)
+        let blockedStart = BlockedStart(fixture: fixture, session: try await fixture.session())
+        let backlog = try await blockedStart.put("backlog") { $0.spec.overlap = .forbid }
+        let times = (1...2 * ClaimQuery.startLimit).map { StoreFixture.at(Int64($0) - 1_000) }
         let order = BackfillOrder(job: backlog.key, scheduledTimes: times)
-        _ = try await bench.store.backfill(order, id: bench.request(), author: "ann")
-        let (job, expected) = try await scene.arrange(obstacle)
+        _ = try await fixture.store.backfill(order, id: fixture.request(), author: "ann")
+        let (job, expected) = try await blockedStart.arrange(obstacle)
 
-        let writes = try await bench.store.identify().writes
+        let writes = try await fixture.store.identify().writes
         let query = ClaimQuery(jobs: [job.uid, backlog.uid, UID("none")], pools: [Self.pool])
-        let dryRun = try await bench.store.dryRunClaims(query)
-        #expect(try await bench.store.identify().writes == writes)
+        let dryRun = try await fixture.store.dryRunClaims(query)
+        #expect(try await fixture.store.identify().writes == writes)
         #expect(
             dryRun.jobs.count == 2
                 && dryRun.jobs[backlog.uid]?.starts.map(\.pendingStart.key.scheduledTime) == [
@@ -107,20 +108,23 @@ import Vocabulary
         #expect(start.refusal == expected)
         let used = [.deletedJobInPool, .rate].contains(obstacle) ? 1 : 0
         #expect(dryRun.pools[Self.pool]?.used == used)
-        #expect(try await bench.store.runs(inPool: Self.pool).count == used)
-        let repetitions = try await bench.store.waitingRepetitions(of: [job.uid, backlog.uid])
+        #expect(try await fixture.store.runs(inPool: Self.pool).count == used)
+        let repetitions = try await fixture.store.waitingRepetitions(of: [job.uid, backlog.uid])
         #expect(repetitions == (start.pendingStart.key.attempt > 1 ? [start.pendingStart] : []))
-        let outcome = try await bench.claim(scene.session, bench.item(job, start.pendingStart))
+        let outcome = try await fixture.claim(
+            blockedStart.session,
+            fixture.item(job, start.pendingStart)
+        )
         #expect(outcome.grants.isEmpty == (expected != nil))
     }
 
     @Test(arguments: BackEnd.allCases)
     func `covers scheduled times and timers`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let scene = Scene(bench: bench, session: try await bench.session())
-        let (plain, _) = try await scene.arrange(.runningQuota)
+        let fixture = try StoreFixture(backEnd)
+        let blockedStart = BlockedStart(fixture: fixture, session: try await fixture.session())
+        let (plain, _) = try await blockedStart.arrange(.runningQuota)
         let query = ClaimQuery(jobs: [plain.uid], timers: [plain.uid])
-        let found = try await bench.store.dryRunClaims(query).jobs[plain.uid]
+        let found = try await fixture.store.dryRunClaims(query).jobs[plain.uid]
         #expect(
             found?.schedule == .runningQuota(limit: 1) && found?.timers == .runningQuota(limit: 1)
         )

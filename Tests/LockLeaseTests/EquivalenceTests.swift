@@ -31,7 +31,7 @@ import Vocabulary
 private struct Pair {
     typealias Call = @Sendable (any LeaseStore) async throws -> String
 
-    let clock = ManualClock(at: Bench.start)
+    let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
     let stores: StorePair
     /// One of the two processes, by chance: neither may rely on what it remembers.
@@ -199,7 +199,7 @@ private struct Pair {
             .forbid, .queue, .replace, .allow(limit: 2), .allow(limit: nil),
         ]
         let losses: [NodeLossPolicy] = [.lost, .retry(limit: 1)]
-        return Bench.policy(
+        return StoreFixture.policy(
             overlaps.randomElement(using: &random) ?? .forbid,
             retries: Int.random(in: 0...2, using: &random),
             nodeLoss: losses.randomElement(using: &random) ?? .lost,
@@ -217,7 +217,7 @@ private struct Pair {
             let isDeleting = Int.random(in: 0..<8, using: &random) == 0
             let body = Array("\(idCount)".utf8)
             return ObjectEdit(
-                key: Bench.key(name),
+                key: StoreFixture.key(name),
                 expecting: expectations.randomElement(using: &random) ?? .any,
                 uid: UID(id("uid-")),
                 change: isDeleting ? .delete : .put(body: body, policy: anyGate())
@@ -243,7 +243,7 @@ private struct Pair {
     }
 
     private mutating func openSession() -> (String, Call) {
-        let node = Bench.node(Self.names.randomElement(using: &random) ?? "a")
+        let node = StoreFixture.node(Self.names.randomElement(using: &random) ?? "a")
         return ("openSession", { "\(try await $0.openSession(node, term: .seconds(10)))" })
     }
 
@@ -284,7 +284,7 @@ private struct Pair {
     private mutating func claimInstants() async throws -> (String, Call) {
         var items: [ClaimItem] = []
         for job in jobs.shuffled(using: &random).prefix(2) {
-            let at = await model.cursors(of: [job.uid])[job.uid] ?? Bench.start
+            let at = await model.cursors(of: [job.uid])[job.uid] ?? StoreFixture.start
             let from = at.advanced(by: .seconds(Int.random(in: 0..<9, using: &random) == 0 ? 1 : 0))
             let count = Int64.random(in: 0...3, using: &random)
             let cause: Cause = Bool.random(using: &random) ? .catchUp : .schedule
@@ -372,13 +372,13 @@ private struct Pair {
     }
 
     private mutating func pendingStart() -> (String, Call) {
-        let key = Bench.key(Self.names.randomElement(using: &random) ?? "a")
+        let key = StoreFixture.key(Self.names.randomElement(using: &random) ?? "a")
         let request = RequestID(id("request-"))
         return ("trigger", { "\(try await $0.addManualStart(key, id: request, author: "bob"))" })
     }
 
     private mutating func backfill() -> (String, Call) {
-        let key = Bench.key(Self.names.randomElement(using: &random) ?? "a")
+        let key = StoreFixture.key(Self.names.randomElement(using: &random) ?? "a")
         let request = RequestID(id("request-"))
         let start = clock.now.advanced(by: .seconds(Int64.random(in: -60...5, using: &random)))
         let order = BackfillOrder(
@@ -429,7 +429,7 @@ private struct Pair {
                 let skips = try await store.skips(
                     of: record.uid,
                     from: .epoch,
-                    through: Bench.at(10_000_000),
+                    through: StoreFixture.at(10_000_000),
                     limit: 10_000
                 )
                 parts.append("\(at) \(skips)")

@@ -11,7 +11,7 @@ import Vocabulary
     private func use(_ settings: EtcdSettings) async -> String {
         let store = EtcdLeaseStore(settings)
         do {
-            let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+            let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
             _ = try await store.renew(session)
             try await store.closeSession(session)
             return "used"
@@ -125,10 +125,10 @@ import Vocabulary
         let settings = try EtcdServer.share().settings()
         let store = EtcdLeaseStore(settings)
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .any,
             uid: UID("uid"),
-            change: .put(body: [], policy: Bench.policy())
+            change: .put(body: [], policy: StoreFixture.policy())
         )
         _ = try await store.commit([edit], id: RequestID("1"), author: "ann")
         let gateway = EtcdGateway(settings, callTimeout: .seconds(5))

@@ -12,7 +12,7 @@ import Vocabulary
 /// decided afresh; a lost answer told as `unavailable`; an expiry without its nonce; further calls
 /// sent before the store was looked at.
 @Suite(.tags(.integration)) struct `A lost answer of etcd's` {
-    let clock = ManualClock(at: Bench.start)
+    let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
     /// Behind the proxy; it never gives up waiting for an answer.
     let store: EtcdLeaseStore
@@ -36,17 +36,17 @@ import Vocabulary
 
     private func job(_ name: String = "job", retries: Int = 0) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: [], policy: Bench.policy(retries: retries))
+            change: .put(body: [], policy: StoreFixture.policy(retries: retries))
         )
         return try await direct.commit([edit], id: RequestID(name), author: "ann").records[0]
     }
 
     private func item(_ job: ObjectRecord, from: Int64 = 0, at seconds: Int64) -> ClaimItem {
         let run = PlannedRun(
-            scheduledTime: Bench.at(seconds),
+            scheduledTime: StoreFixture.at(seconds),
             run: RunID("run-\(job.uid)-\(seconds)"),
             cause: .schedule
         )
@@ -54,8 +54,8 @@ import Vocabulary
             job: job.uid,
             revision: job.revision,
             subject: .scheduledTimes(
-                from: Bench.at(from),
-                to: Bench.at(seconds),
+                from: StoreFixture.at(from),
+                to: StoreFixture.at(seconds),
                 runs: [run],
                 skips: []
             )
@@ -81,7 +81,7 @@ import Vocabulary
     }
 
     @Test func `that says there was no room is not believed: the claim was made`() async throws {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let items = [item(try await job("one"), at: 60)]
         clock.advance(by: .seconds(60))
         let id = RequestID("full")
@@ -130,7 +130,7 @@ import Vocabulary
     @Test func `to a claim is found again under the same request, and the run is claimed once`()
         async throws
     {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let jobs = [try await job("one"), try await job("two")]
         clock.advance(by: .seconds(60))
         let items = jobs.map { item($0, at: 60) }
@@ -143,13 +143,15 @@ import Vocabulary
         #expect(try await direct.runs(RunFilter()).count == 2)
         // Another request has lost.
         let other = try await direct.claim(session, id: RequestID("other"), items: items)
-        #expect(other == [.taken(cursor: Bench.at(60)), .taken(cursor: Bench.at(60))])
+        #expect(
+            other == [.taken(cursor: StoreFixture.at(60)), .taken(cursor: StoreFixture.at(60))]
+        )
     }
 
     @Test func `to a finish, an edit or a pending start is the same when it is asked for again`()
         async throws
     {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await job(retries: 1)
         clock.advance(by: .seconds(60))
         let claimed = try await store.claim(
@@ -176,7 +178,7 @@ import Vocabulary
             key: job.key,
             expecting: .version(job.version),
             uid: UID("other"),
-            change: .put(body: [1], policy: Bench.policy())
+            change: .put(body: [1], policy: StoreFixture.policy())
         )
         let id = RequestID("edit")
         try await unknown { try await store.commit([edit], id: id, author: "ann") }
@@ -192,11 +194,11 @@ import Vocabulary
     }
 
     @Test func `that curl asks for again by itself changes no outcome`() async throws {
-        let dead = try await direct.openSession(Bench.node("dead"), term: .seconds(10))
+        let dead = try await direct.openSession(StoreFixture.node("dead"), term: .seconds(10))
         _ = try await store.identify()
         // Each is done the first time and found done the second time.
         proxy.cut("request_put")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         #expect(proxy.done == 1)
         #expect(try await direct.sessions().map(\.id) == [dead, session])
         proxy.cut("request_put")
@@ -215,7 +217,7 @@ import Vocabulary
     }
 
     @Test func `that never comes holds up no renewal`() async throws {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
         let items = [item(try await job(), at: 60)]
         clock.advance(by: .seconds(60))
@@ -230,7 +232,7 @@ import Vocabulary
     }
 
     @Test func `that never comes is given up at the limit of a call`() async throws {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await job()
         clock.advance(by: .seconds(60))
         let items = [item(job, at: 60)]

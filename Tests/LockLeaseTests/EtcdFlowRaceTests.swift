@@ -26,13 +26,13 @@ import Vocabulary
         self.settings = settings
     }
 
-    /// A bench, and a process behind the proxy that decides at most `rounds` times.
+    /// A fixture, and a process behind the proxy that decides at most `rounds` times.
     private func open(
         _ specs: [String: Value],
         rounds: Int = 40
-    ) async throws -> (FlowBench, slow: EtcdLeaseStore) {
+    ) async throws -> (FlowFixture, slow: EtcdLeaseStore) {
         var settings = settings
-        let bench = try Bench { clock in
+        let fixture = try StoreFixture { clock in
             settings.clock = { clock.now }
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
@@ -41,7 +41,7 @@ import Vocabulary
         settings.attemptLimit = rounds
         let slow = EtcdLeaseStore(settings)
         _ = try await slow.identify()
-        return (try await FlowBench(on: bench, specs), slow)
+        return (try await FlowFixture(on: fixture, specs), slow)
     }
 
     /// Only a commit has a transaction inside of it; reservations and blocks of ids have none.
@@ -66,16 +66,16 @@ import Vocabulary
 
     @Test func `an end is not decided anew for other chains, retries and edits`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
-        let plain = try await flows.bench.put("plain", policy: Bench.policy(retries: 1))
+        let plain = try await flows.fixture.put("plain", policy: StoreFixture.policy(retries: 1))
         let ours = try await flows.tick("a")
         try await race({ try await flows.end(ours, by: slow) }) {
             try await flows.end(flows.tick("x"))
-            let run = try await flows.bench.run(flows.session, plain)
-            try await flows.bench.finish(flows.session, run, as: .failed)
-            _ = try await flows.bench.put("another")
+            let run = try await flows.fixture.run(flows.session, plain)
+            try await flows.fixture.finish(flows.session, run, as: .failed)
+            _ = try await flows.fixture.put("another")
         }
         #expect(try await flows.due() == ["b", "plain", "y"])
-        #expect(Set(try await flows.bench.due().map(\.id)).count == 3)
+        #expect(Set(try await flows.fixture.due().map(\.id)).count == 3)
     }
 
     @Test func `of a batch only the chain is left out that somebody else has moved`() async throws {
@@ -93,25 +93,25 @@ import Vocabulary
 
     @Test func `a claim that was written in part answers the same from then on`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
-        flows.bench.advance(to: 60)
+        flows.fixture.advance(to: 60)
         let items = try ["a", "x"].map {
-            flows.bench.item(try #require(flows.jobs[$0]), runs: [60])
+            flows.fixture.item(try #require(flows.jobs[$0]), runs: [60])
         }
         let id = RequestID("claim")
         await expectFailure(\.isUnknown) {
             try await race({ try await slow.claim(flows.session, id: id, items: items) }) {
                 // Takes the fence that the claim has in mind.
-                _ = try await flows.bench.store.addManualStart(
-                    Bench.key("x"),
-                    id: flows.bench.request(),
+                _ = try await flows.fixture.store.addManualStart(
+                    StoreFixture.key("x"),
+                    id: flows.fixture.request(),
                     author: "ann"
                 )
                 try await flows.take("x")
             }
         }
-        let second = try await flows.bench.other.claim(flows.session, id: id, items: items)
+        let second = try await flows.fixture.other.claim(flows.session, id: id, items: items)
         #expect(second.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(2)])
-        #expect(try await flows.bench.other.claim(flows.session, id: id, items: items) == second)
+        #expect(try await flows.fixture.other.claim(flows.session, id: id, items: items) == second)
     }
 
     @Test func `a deletion of many jobs undoes no end that comes between`() async throws {
@@ -120,13 +120,18 @@ import Vocabulary
             Dictionary(uniqueKeysWithValues: names.map { ($0, Self.first) })
         )
         let running = try await flows.tick("j0")
-        _ = try await flows.bench.store.addManualStart(
-            Bench.key("j0"),
-            id: flows.bench.request(),
+        _ = try await flows.fixture.store.addManualStart(
+            StoreFixture.key("j0"),
+            id: flows.fixture.request(),
             author: "ann"
         )
         let edits = names.map {
-            ObjectEdit(key: Bench.key($0), expecting: .any, uid: UID("unused"), change: .delete)
+            ObjectEdit(
+                key: StoreFixture.key($0),
+                expecting: .any,
+                uid: UID("unused"),
+                change: .delete
+            )
         }
         _ = try await race({ try await slow.commit(edits, id: RequestID("delete"), author: "ann") })
         {
@@ -158,7 +163,7 @@ import Vocabulary
         try await race({ try await flows.end(ours, by: slow) }) {
             // Its policy alone, so that no other key that the end has read is written.
             var slice = await slow.slice()
-            let fast = try #require(flows.bench.other as? EtcdLeaseStore)
+            let fast = try #require(flows.fixture.other as? EtcdLeaseStore)
             try await fast.load(jobs: [last.uid], into: &slice)
             var policy = try #require(slice.model.jobs[last.uid]?.cursor.policy)
             policy.flow?.pausedUntil = .endOfTime
@@ -168,9 +173,9 @@ import Vocabulary
                 uid: last.uid,
                 change: .put(body: [], policy: policy)
             )
-            _ = try await fast.commit([edit], id: flows.bench.request(), author: "ann")
+            _ = try await fast.commit([edit], id: flows.fixture.request(), author: "ann")
         }
-        let due = try await flows.bench.store.dueStarts(perJob: 1_000).map(\.name.name)
+        let due = try await flows.fixture.store.dueStarts(perJob: 1_000).map(\.name.name)
         #expect(due.count == count + 1 && !due.contains(last.key.name))
         #expect(try await flows.skips(last.key.name) == [.paused])
     }
@@ -179,13 +184,13 @@ import Vocabulary
         let member: Value = ["schedule": "* * * * *", "pool": "db"]
         let (flows, slow) = try await open(["a": member, "b": member])
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
-        try await flows.bench.store.post([PoolLimit.write(1, for: pool)])
+        try await flows.fixture.store.post([PoolLimit.write(1, for: pool)])
         try await flows.tick("a")
         try await flows.tick("b")
         // Beyond the time for which a place is kept for the older start.
-        flows.bench.clock.advance(by: .seconds(10))
-        let start = try #require(try await flows.bench.due().first { $0.name.name == "a" })
-        let item = flows.bench.item(try #require(flows.jobs["a"]), start)
+        flows.fixture.clock.advance(by: .seconds(10))
+        let start = try #require(try await flows.fixture.due().first { $0.name.name == "a" })
+        let item = flows.fixture.item(try #require(flows.jobs["a"]), start)
         let outcomes = try await race({
             try await slow.claim(flows.session, id: RequestID("slow"), items: [item])
         }) {
@@ -197,7 +202,7 @@ import Vocabulary
 
     @Test func `an end that has lost twice goes before all that comes later`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 3)
-        let fast = try #require(flows.bench.store as? EtcdLeaseStore)
+        let fast = try #require(flows.fixture.store as? EtcdLeaseStore)
         let ours = try await flows.tick("a")
         holdNextCommit()
         async let ended: Void = flows.end(ours, by: slow)
@@ -212,7 +217,7 @@ import Vocabulary
         try await requireEventually { try await reservations(in: fast) == 2 }
         // Another chain is not held up by the queue.
         #expect(try await flows.tick("x").count == 1)
-        flows.bench.advance(to: 240)
+        flows.fixture.advance(to: 240)
         proxy.release()
         try await ended
         #expect(try await later.count == 1)
@@ -237,7 +242,7 @@ import Vocabulary
 
     @Test func `members of 0.2.0 notice a commit that has raced with another`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
-        let fast = try #require(flows.bench.other as? EtcdLeaseStore)
+        let fast = try #require(flows.fixture.other as? EtcdLeaseStore)
         func counters() async throws -> KeyEntry {
             try #require(try await fast.read([.one(fast.keys.counters)]).responses[0].entries.first)
         }
@@ -254,6 +259,6 @@ import Vocabulary
         #expect(try CounterValue(after.value).startPulse == number + 1)
         // They number their pending starts from here.
         #expect(try CounterValue(after.value).pendingStarts == 0)
-        #expect(try await flows.bench.due().allSatisfy { $0.id.rawValue > 1_500_000_000_000 })
+        #expect(try await flows.fixture.due().allSatisfy { $0.id.rawValue > 1_500_000_000_000 })
     }
 }

@@ -194,7 +194,7 @@ import Vocabulary
             record: RunRecord(
                 id: RunID("r"),
                 key: RunKey(job: UID("u"), scheduledTime: .epoch, attempt: 2),
-                name: Bench.key("job"),
+                name: StoreFixture.key("job"),
                 cause: .retry(of: RunID("q")),
                 fence: FencingToken(7),
                 revision: Revision(epoch: 1, sequence: 2),
@@ -202,7 +202,7 @@ import Vocabulary
                 session: SessionID(3),
                 state: .failed,
                 claimedAt: .epoch,
-                finishedAt: Bench.start,
+                finishedAt: StoreFixture.start,
                 exit: .code(3),
                 ending: RunEnding(legacyText: "because"),
                 kill: KillOrder(
@@ -242,7 +242,7 @@ import Vocabulary
                 revision: .zero,
                 subject: .scheduledTimes(
                     from: .epoch,
-                    to: Bench.start,
+                    to: StoreFixture.start,
                     runs: (0..<runs).map {
                         PlannedRun(scheduledTime: .epoch, run: RunID("\($0)"), cause: .schedule)
                     },

@@ -13,7 +13,7 @@ import Vocabulary
 /// takeover; the version in an expiry; the head's in a commit; and that runs are
 /// remembered no longer than their job.
 @Suite(.tags(.integration)) struct `A write on its way` {
-    let clock = ManualClock(at: Bench.start)
+    let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
     /// Behind the proxy.
     let slow: EtcdLeaseStore
@@ -33,7 +33,7 @@ import Vocabulary
 
     private func put(
         _ id: String,
-        policy: ClaimPolicy = Bench.policy(),
+        policy: ClaimPolicy = StoreFixture.policy(),
         kind: ObjectKind = .job
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
@@ -52,7 +52,7 @@ import Vocabulary
         by calendars: [ObjectRecord] = []
     ) -> ClaimItem {
         let planned = PlannedRun(
-            scheduledTime: Bench.at(from + 60),
+            scheduledTime: StoreFixture.at(from + 60),
             run: RunID(run),
             cause: .schedule
         )
@@ -60,8 +60,8 @@ import Vocabulary
             job: job.uid,
             revision: job.revision,
             subject: .scheduledTimes(
-                from: Bench.at(from),
-                to: Bench.at(from + 60),
+                from: StoreFixture.at(from),
+                to: StoreFixture.at(from + 60),
                 runs: [planned],
                 skips: []
             ),
@@ -84,7 +84,7 @@ import Vocabulary
     }
 
     @Test func `claims nothing under a revision that is old by then`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
@@ -97,7 +97,7 @@ import Vocabulary
     }
 
     @Test func `claims nothing by a calendar that is old by then`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         let calendar = try await put("2", kind: .calendar)
         clock.advance(by: .seconds(60))
@@ -110,7 +110,7 @@ import Vocabulary
     }
 
     @Test func `claims nothing for a session that has ended by then`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
@@ -122,21 +122,21 @@ import Vocabulary
                 #expect(isExpired)
             }
         }
-        #expect(try await fast.cursors(of: [job.uid]) == [job.uid: Bench.start])
+        #expect(try await fast.cursors(of: [job.uid]) == [job.uid: StoreFixture.start])
     }
 
     @Test
     func `claims no instant that somebody has by then, and the rest of its items all the same`()
         async throws
     {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let rival = try await fast.openSession(Bench.node("b"), term: .seconds(10))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let rival = try await fast.openSession(StoreFixture.node("b"), term: .seconds(10))
         let job = try await put("1")
         let edit = ObjectEdit(
-            key: Bench.key("other"),
+            key: StoreFixture.key("other"),
             expecting: .any,
             uid: UID("uid-other"),
-            change: .put(body: [], policy: Bench.policy(retries: 1))
+            change: .put(body: [], policy: StoreFixture.policy(retries: 1))
         )
         let other = try await fast.commit([edit], id: RequestID("2"), author: "ann").records[0]
         clock.advance(by: .seconds(60))
@@ -148,7 +148,7 @@ import Vocabulary
             let won = try await fast.claim(rival, id: RequestID("rival"), items: rivals)
             #expect(won.map(\.grants.count) == [1])
         }
-        #expect(outcomes[0] == .taken(cursor: Bench.at(60)))
+        #expect(outcomes[0] == .taken(cursor: StoreFixture.at(60)))
         #expect(outcomes[1].grants.map(\.run) == [RunID("run-2")])
         #expect(try await fast.runs(RunFilter()).map(\.id) == [RunID("run-3"), RunID("run-2")])
         // Asked once more, it has won what it had won.
@@ -159,9 +159,9 @@ import Vocabulary
     }
 
     @Test func `makes a late report of a run that was taken over by then`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let taker = try await fast.openSession(Bench.node("b"), term: .seconds(10))
-        let job = try await put("1", policy: Bench.policy(nodeLoss: .retry(limit: 1)))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let taker = try await fast.openSession(StoreFixture.node("b"), term: .seconds(10))
+        let job = try await put("1", policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -186,8 +186,8 @@ import Vocabulary
     }
 
     @Test func `takes nothing over for a session that has ended by then`() async throws {
-        let taker = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let dead = try await fast.openSession(Bench.node("b"), term: .seconds(10))
+        let taker = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let dead = try await fast.openSession(StoreFixture.node("b"), term: .seconds(10))
         let job = try await put("1")
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
@@ -202,8 +202,8 @@ import Vocabulary
     }
 
     @Test func `overwrites no order to end a run`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let job = try await put("1", policy: Bench.policy(retries: 5))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let job = try await put("1", policy: StoreFixture.policy(retries: 5))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -229,8 +229,8 @@ import Vocabulary
     }
 
     @Test func `goes by no memory of a run whose job was read anew since`() async throws {
-        let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
-        let job = try await put("1", policy: Bench.policy(retries: 5))
+        let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let job = try await put("1", policy: StoreFixture.policy(retries: 5))
         clock.advance(by: .seconds(60))
         let items = [item(job, "run")]
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
@@ -252,12 +252,12 @@ import Vocabulary
     }
 
     @Test func `gives no number to two pending starts`() async throws {
-        let job = try await put("1", policy: Bench.policy(.allow(limit: nil)))
+        let job = try await put("1", policy: StoreFixture.policy(.allow(limit: nil)))
         let edit = ObjectEdit(
-            key: Bench.key("other"),
+            key: StoreFixture.key("other"),
             expecting: .any,
             uid: UID("uid-other"),
-            change: .put(body: [], policy: Bench.policy())
+            change: .put(body: [], policy: StoreFixture.policy())
         )
         _ = try await fast.commit([edit], id: RequestID("2"), author: "ann")
         try await slow.reserveStartIDs(for: 1)
@@ -274,7 +274,7 @@ import Vocabulary
     }
 
     @Test func `expires no session that has renewed by then`() async throws {
-        let session = try await fast.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await fast.openSession(StoreFixture.node("a"), term: .seconds(10))
         let isExpired = try await race({
             try await $0.expire(session, observed: Beat(0))
         }) { _ = try await fast.renew(session) }
@@ -303,7 +303,7 @@ import Vocabulary
     }
 
     @Test func `opens no second session of one name`() async throws {
-        let slowly = Bench.node("a")
+        let slowly = StoreFixture.node("a")
         await #expect(throws: StoreError.self) {
             try await race({
                 try await $0.openSession(slowly, term: .seconds(10))

@@ -6,13 +6,13 @@ import Vocabulary
 @testable import LockLease
 
 @Suite(.tags(.integration)) struct `The index of runs in etcd` {
-    private let bench: Bench
-    /// The bench's store with small pages, so that a few runs need the index.
+    private let fixture: StoreFixture
+    /// The fixture's store with small pages, so that a few runs need the index.
     private let store: EtcdLeaseStore
 
     init() async throws {
-        bench = try Bench(.etcd)
-        let original = try #require(bench.store as? EtcdLeaseStore)
+        fixture = try StoreFixture(.etcd)
+        let original = try #require(fixture.store as? EtcdLeaseStore)
         var settings = await original.settings
         settings.pageSize = 2
         store = EtcdLeaseStore(settings)
@@ -24,8 +24,8 @@ import Vocabulary
         minute: Int64,
         as state: RunState
     ) async throws -> RunID {
-        let grant = try await bench.run(session, job, from: minute * 60 - 60, at: minute * 60)
-        try await bench.finish(session, grant, as: state)
+        let grant = try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+        try await fixture.finish(session, grant, as: state)
         return grant.run
     }
 
@@ -36,15 +36,15 @@ import Vocabulary
     }
 
     @Test func `finds old and new runs without reading the others`() async throws {
-        let (first, second) = (try await bench.session("a"), try await bench.session("b"))
-        let (rare, quiet) = (try await bench.put("rare"), try await bench.put("quiet"))
-        let busy = try await bench.put("busy")
+        let (first, second) = (try await fixture.session("a"), try await fixture.session("b"))
+        let (rare, quiet) = (try await fixture.put("rare"), try await fixture.put("quiet"))
+        let busy = try await fixture.put("busy")
         let failed = try await run(rare, second, minute: 1, as: .failed)
         let unrelated = try await run(quiet, first, minute: 1, as: .succeeded)
         for minute: Int64 in 1...2 {
             _ = try await run(busy, first, minute: minute, as: .succeeded)
         }
-        let late = try await bench.run(first, busy, from: 120, at: 180)
+        let late = try await fixture.run(first, busy, from: 120, at: 180)
         #expect(try await ids { $0.states = [.failed] } == [failed])
         try await store.updateRunIndex()
 
@@ -57,7 +57,7 @@ import Vocabulary
         _ = try await store.send(EtcdTransaction(success: [.put(keys.runIndexState, state.bytes)]))
         await #expect(throws: StoreError.self) { try await ids { _ in } }
 
-        try await bench.finish(first, late, as: .failed)
+        try await fixture.finish(first, late, as: .failed)
         for _ in ["from the history", "from the index"] {
             #expect(try await ids { $0.states = [.failed] } == [late.run, failed])
             #expect(try await ids { $0.node = NodeName("b") } == [failed])
@@ -68,13 +68,13 @@ import Vocabulary
     }
 
     @Test func `finds runs by scheduled time without reading the newer ones`() async throws {
-        let job = try await bench.put()
-        var runs = try await bench.restoreRuns(of: job)
+        let job = try await fixture.put()
+        var runs = try await fixture.restoreRuns(of: job)
         // With its small pages, `store` would need several updates.
-        try await #require(bench.store as? EtcdLeaseStore).updateRunIndex()
+        try await #require(fixture.store as? EtcdLeaseStore).updateRunIndex()
         // The index does not know yet that one run has been replaced by another.
         var newer = runs[149]
-        newer.id = RunID(RunID.first(at: Bench.at(3_999)))
+        newer.id = RunID(RunID.first(at: StoreFixture.at(3_999)))
         try await store.restore(past: [.ended(newer)])
         let removed = await store.keys.run(runs[149].id)
         _ = try await store.send(EtcdTransaction(success: [.delete(removed)]))
@@ -83,13 +83,13 @@ import Vocabulary
         let keys = await store.keys
         let damaged = keys.closed(runs[runs.count / 3].id, of: job.uid)
         _ = try await store.send(EtcdTransaction(success: [.put(damaged, [0xFF])]))
-        #expect(try await Bench.wrongPages(of: runs, in: store) == [])
+        #expect(try await StoreFixture.wrongPages(of: runs, in: store) == [])
     }
 
     @Test(arguments: [false, true])
     func `keeps nothing of a removed run`(_ isRebuilt: Bool) async throws {
-        let job = try await bench.put()
-        let id = try await run(job, bench.session(), minute: 1, as: .failed)
+        let job = try await fixture.put()
+        let id = try await run(job, fixture.session(), minute: 1, as: .failed)
         let keys = await store.keys
         func countAfterUpdate() async throws -> Int64 {
             try await store.updateRunIndex()

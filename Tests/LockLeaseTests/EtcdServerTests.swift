@@ -14,10 +14,10 @@ import Vocabulary
         body: [UInt8] = []
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: body, policy: Bench.policy(.allow(limit: nil)))
+            change: .put(body: body, policy: StoreFixture.policy(.allow(limit: nil)))
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -50,7 +50,7 @@ import Vocabulary
                     mine = session
                 } else {
                     mine = try await store.openSession(
-                        Bench.node("\(name)-\(number)"),
+                        StoreFixture.node("\(name)-\(number)"),
                         term: .seconds(10)
                     )
                 }
@@ -87,7 +87,7 @@ import Vocabulary
 
     @Test func `that is killed again and again loses no claim and makes none twice`() async throws {
         let server = try await EtcdServer()
-        let clock = ManualClock(at: Bench.start)
+        let clock = ManualClock(at: StoreFixture.start)
         var settings = server.settings()
         settings.clock = { clock.now }
         settings.callTimeout = .deadline
@@ -198,7 +198,7 @@ import Vocabulary
         var settings = server.settings()
         settings.quotaBytes = 8 << 20
         let store = EtcdLeaseStore(settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         #expect(try await store.examine() == [])
         var error = ""
         var warnings: [Reason] = []
@@ -213,7 +213,7 @@ import Vocabulary
                 // etcd may carry out the write that fills it, and refuse only the next.
                 // After any unknown outcome, a member identifies the store before it goes on.
                 _ = try await store.identify()
-                #expect(try await store.object(Bench.key("job-\(number)")) != nil)
+                #expect(try await store.object(StoreFixture.key("job-\(number)")) != nil)
             }
         }
         #expect(error.contains("database space exceeded"))
@@ -244,14 +244,14 @@ import Vocabulary
             (0..<600).map { number in
                 let name = "job-\(1_000 + number)"
                 return ObjectEdit(
-                    key: Bench.key(name),
+                    key: StoreFixture.key(name),
                     expecting: .any,
                     uid: UID("uid-\(name)"),
                     change: change(name)
                 )
             }
         }
-        let made = edits { .put(body: Array($0.utf8), policy: Bench.policy()) }
+        let made = edits { .put(body: Array($0.utf8), policy: StoreFixture.policy()) }
         let batch = try await store.commit(made, id: RequestID("1"), author: "ann")
         #expect(batch.records.count == 600)
         #expect(try await store.snapshot(after: nil, limit: 10_000).records == batch.records)

@@ -9,55 +9,55 @@ import Vocabulary
     func `tell of each run when it is claimed and when it has ended`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(retries: 1))
-        let start = try await bench.store.eventHead()
-        #expect(try await bench.store.events(after: start, limit: 10) == [])
-        let grant = try await bench.run(session, job)
-        let open = try #require(try await bench.store.run(grant.run))
-        try await bench.finish(session, grant, as: .failed)
-        let failed = try #require(try await bench.store.run(grant.run))
-        let retry = try await bench.claim(session, bench.item(job, bench.due()[0])).grant()
-        let again = try #require(try await bench.store.run(retry.run))
-        _ = try await bench.store.kill(bench.order(retry.run))
-        try await bench.finish(session, retry, as: .killed)
-        let killed = try #require(try await bench.store.run(retry.run))
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(retries: 1))
+        let start = try await fixture.store.eventHead()
+        #expect(try await fixture.store.events(after: start, limit: 10) == [])
+        let grant = try await fixture.run(session, job)
+        let open = try #require(try await fixture.store.run(grant.run))
+        try await fixture.finish(session, grant, as: .failed)
+        let failed = try #require(try await fixture.store.run(grant.run))
+        let retry = try await fixture.claim(session, fixture.item(job, fixture.due()[0])).grant()
+        let again = try #require(try await fixture.store.run(retry.run))
+        _ = try await fixture.store.kill(fixture.order(retry.run))
+        try await fixture.finish(session, retry, as: .killed)
+        let killed = try #require(try await fixture.store.run(retry.run))
 
-        let batches = try #require(try await bench.other.events(after: start, limit: 10))
+        let batches = try #require(try await fixture.other.events(after: start, limit: 10))
         #expect(
             batches.flatMap(\.events) == [
                 .claimed(open), .ended(failed, .attempt), .claimed(again),
                 .ended(killed, .finished(.killed)),
             ]
         )
-        #expect(batches.map(\.at) == Array(repeating: Bench.at(60), count: 4))
+        #expect(batches.map(\.at) == Array(repeating: StoreFixture.at(60), count: 4))
         // Whoever was cut off goes on behind the last that they have seen.
         let seen = batches[1].position
-        #expect(try await bench.other.events(after: seen, limit: 1) == [batches[2]])
-        #expect(try await bench.store.eventHead() >= batches[3].position)
+        #expect(try await fixture.other.events(after: seen, limit: 1) == [batches[2]])
+        #expect(try await fixture.store.eventHead() >= batches[3].position)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `tell of skips, of lost runs, and of nothing that was refused`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put()
-        let grant = try await bench.run(session, job)
-        let start = try await bench.store.eventHead()
-        bench.advance(to: 120)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put()
+        let grant = try await fixture.run(session, job)
+        let start = try await fixture.store.eventHead()
+        fixture.advance(to: 120)
         // The job is busy, so this instant is skipped.
-        _ = try await bench.claim(session, bench.item(job, from: 60, runs: [120]))
+        _ = try await fixture.claim(session, fixture.item(job, from: 60, runs: [120]))
         // Somebody else has been there, so nothing happens.
-        _ = try await bench.claim(session, bench.item(job, from: 60, runs: [120]))
-        try await bench.store.closeSession(session)
-        let lost = try #require(try await bench.store.run(grant.run))
-        let events = try await bench.store.events(after: start, limit: 10)?.flatMap(\.events)
+        _ = try await fixture.claim(session, fixture.item(job, from: 60, runs: [120]))
+        try await fixture.store.closeSession(session)
+        let lost = try #require(try await fixture.store.run(grant.run))
+        let events = try await fixture.store.events(after: start, limit: 10)?.flatMap(\.events)
         let skip = SkipRange(
-            from: Instant(unixMilliseconds: Bench.at(120).unixMilliseconds - 1),
-            through: Bench.at(120),
+            from: Instant(unixMilliseconds: StoreFixture.at(120).unixMilliseconds - 1),
+            through: StoreFixture.at(120),
             count: 1,
             reason: .overlap
         )
@@ -70,26 +70,26 @@ import Vocabulary
         _ backEnd: BackEnd,
         count: Int
     ) async throws {
-        let bench = try Bench(backEnd)
-        let (mine, theirs) = (try await bench.session("a"), try await bench.session("b"))
-        let jobs = try await makeJobs(count, in: bench.store)
-        bench.advance(to: 120)
+        let fixture = try StoreFixture(backEnd)
+        let (mine, theirs) = (try await fixture.session("a"), try await fixture.session("b"))
+        let jobs = try await makeJobs(count, in: fixture.store)
+        fixture.advance(to: 120)
         // After this the claimant believes to know all cursors.
-        let first = jobs.map { bench.item($0, runs: [60]) }
-        _ = try await bench.store.claim(mine, id: bench.request(), items: first)
-        let taken = bench.item(jobs[1], from: 60, runs: [120])
-        _ = try await bench.other.claim(theirs, id: bench.request(), items: [taken])
-        let start = try await bench.store.eventHead()
-        let second = jobs.map { bench.item($0, from: 60, runs: [120]) }
-        var outcomes = try await bench.store.claim(mine, id: bench.request(), items: second)
-        #expect(outcomes.remove(at: 1) == .taken(cursor: Bench.at(120)))
+        let first = jobs.map { fixture.item($0, runs: [60]) }
+        _ = try await fixture.store.claim(mine, id: fixture.request(), items: first)
+        let taken = fixture.item(jobs[1], from: 60, runs: [120])
+        _ = try await fixture.other.claim(theirs, id: fixture.request(), items: [taken])
+        let start = try await fixture.store.eventHead()
+        let second = jobs.map { fixture.item($0, from: 60, runs: [120]) }
+        var outcomes = try await fixture.store.claim(mine, id: fixture.request(), items: second)
+        #expect(outcomes.remove(at: 1) == .taken(cursor: StoreFixture.at(120)))
         var won: [RunEvent] = []
         for outcome in outcomes {
-            won.append(.claimed(try #require(try await bench.store.run(outcome.grant().run))))
+            won.append(.claimed(try #require(try await fixture.store.run(outcome.grant().run))))
         }
         // The event has the run as it was then.
-        try await bench.finish(mine, outcomes[0].grant())
-        let told = try await bench.other.events(after: start, limit: 10)?.first?.events ?? []
+        try await fixture.finish(mine, outcomes[0].grant())
+        let told = try await fixture.other.events(after: start, limit: 10)?.first?.events ?? []
         #expect(told.count == won.count && won.allSatisfy(told.contains))
     }
 
@@ -97,16 +97,16 @@ import Vocabulary
     func `end for followers of a history that somebody has accepted`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put()
-        let start = try await bench.store.eventHead()
-        _ = try await bench.run(session, job)
-        _ = try await bench.store.acceptHistory()
-        #expect(try await bench.store.events(after: start, limit: 10) == nil)
-        let next = try await bench.store.eventHead()
-        _ = try await bench.run(try await bench.session(), job, from: 60, at: 120)
-        #expect(try await bench.store.events(after: next, limit: 10)?.count == 1)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put()
+        let start = try await fixture.store.eventHead()
+        _ = try await fixture.run(session, job)
+        _ = try await fixture.store.acceptHistory()
+        #expect(try await fixture.store.events(after: start, limit: 10) == nil)
+        let next = try await fixture.store.eventHead()
+        _ = try await fixture.run(try await fixture.session(), job, from: 60, at: 120)
+        #expect(try await fixture.store.events(after: next, limit: 10)?.count == 1)
     }
 
     /// etcd's own history is compacted by etcd's own clock.
@@ -114,31 +114,32 @@ import Vocabulary
     func `are kept for a while, and say when something is missing`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put()
-        let start = try await bench.store.eventHead()
-        let grant = try await bench.run(session, job)
-        try await bench.finish(session, grant)
-        let old = try #require(try await bench.store.events(after: start, limit: 10))
-        let second = try await bench.run(session, job, from: 60, at: 1_000)
-        _ = try await bench.store.prune(StoreRetention())
-        #expect(try await bench.store.events(after: start, limit: 10) == nil)
-        #expect(try await bench.store.events(after: old[0].position, limit: 10) == nil)
-        let rest = try await bench.store.events(after: old[1].position, limit: 10)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put()
+        let start = try await fixture.store.eventHead()
+        let grant = try await fixture.run(session, job)
+        try await fixture.finish(session, grant)
+        let old = try #require(try await fixture.store.events(after: start, limit: 10))
+        let second = try await fixture.run(session, job, from: 60, at: 1_000)
+        _ = try await fixture.store.prune(StoreRetention())
+        #expect(try await fixture.store.events(after: start, limit: 10) == nil)
+        #expect(try await fixture.store.events(after: old[0].position, limit: 10) == nil)
+        let rest = try await fixture.store.events(after: old[1].position, limit: 10)
         #expect(try #require(rest).flatMap(\.events).map(\.run) == [second.run])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `come once each and in order while many claim at once`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let jobs = try await makeJobs(8, in: bench.store)
-        bench.clock.advance(by: .seconds(3_600))
-        let start = try await bench.store.eventHead()
+        let fixture = try StoreFixture(backEnd)
+        let jobs = try await makeJobs(8, in: fixture.store)
+        fixture.clock.advance(by: .seconds(3_600))
+        let start = try await fixture.store.eventHead()
         let expected = jobs.count * 15 * 2
-        async let told = follow(bench.other, after: start, until: expected)
+        async let told = follow(fixture.other, after: start, until: expected)
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for (place, store) in [bench.store, bench.other, bench.store, bench.other].enumerated()
+            for (place, store) in [fixture.store, fixture.other, fixture.store, fixture.other]
+                .enumerated()
             {
                 group.addTask {
                     let name = "node-\(place)"
@@ -146,7 +147,7 @@ import Vocabulary
                     // Each racer ends its own: by now all of its runs are open.
                     let view = try await store.sessions().first { $0.node.name.text == name }
                     let session = try #require(view?.id)
-                    for grant in grants { try await bench.finish(session, grant) }
+                    for grant in grants { try await fixture.finish(session, grant) }
                 }
             }
             try await group.waitForAll()
@@ -191,10 +192,10 @@ import Vocabulary
     ) async throws -> [ObjectRecord] {
         let edits = (0..<count).map { index in
             ObjectEdit(
-                key: Bench.key("job-\(index)"),
+                key: StoreFixture.key("job-\(index)"),
                 expecting: .absent,
                 uid: UID("uid-\(index)"),
-                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
+                change: .put(body: [], policy: StoreFixture.policy(.allow(limit: nil)))
             )
         }
         return try await store.commit(edits, id: RequestID("jobs"), author: "ann").records

@@ -13,8 +13,8 @@ import Vocabulary
     private static let servers = BackEnd.real.filter { $0 != .sqlite }
 
     /// One store as two processes see it, 5 ms away from both.
-    private func farBench(_ backEnd: BackEnd) throws -> Bench {
-        try Bench { clock in
+    private func remoteFixture(_ backEnd: BackEnd) throws -> StoreFixture {
+        try StoreFixture { clock in
             guard backEnd == .postgres else {
                 var settings = try EtcdServer.share().settings()
                 let relay = try ServerProxy(to: settings.endpoints[0], roundTrip: .milliseconds(5))
@@ -54,30 +54,30 @@ import Vocabulary
             specs["a\(chain)"] = ["schedule": "* * * * *", "overlap": "allow"]
             specs["b\(chain)"] = ["after": .string("a\(chain)"), "overlap": "allow", "pool": "db"]
         }
-        let flows = try await FlowBench(on: farBench(backEnd), specs)
-        let bench = flows.bench
+        let flows = try await FlowFixture(on: remoteFixture(backEnd), specs)
+        let fixture = flows.fixture
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
-        try await bench.store.post([PoolLimit.write(2, for: pool)])
-        bench.advance(to: 60 * minutes.upperBound)
+        try await fixture.store.post([PoolLimit.write(2, for: pool)])
+        fixture.advance(to: 60 * minutes.upperBound)
         let started = Starts()
         let total = chains.count * minutes.count
         try await withThrowingDiscardingTaskGroup { group in
             for chain in chains {
-                let store = chain.isMultiple(of: 2) ? bench.store : bench.other
+                let store = chain.isMultiple(of: 2) ? fixture.store : fixture.other
                 let job = try #require(flows.jobs["a\(chain)"])
                 group.addTask {
                     for minute in minutes {
-                        let item = bench.item(job, from: minute * 60 - 60, runs: [minute * 60])
+                        let item = fixture.item(job, from: minute * 60 - 60, runs: [minute * 60])
                         let won = try await store.claim(
                             flows.session,
-                            id: bench.request(),
+                            id: fixture.request(),
                             items: [item]
                         )
                         try await flows.end([won[0].grant()], by: store)
                     }
                 }
             }
-            for store in [bench.store, bench.other, bench.other] {
+            for store in [fixture.store, fixture.other, fixture.other] {
                 group.addTask {
                     while await started.keys.count < total {
                         let grants = try await take(by: store, in: flows)
@@ -96,11 +96,11 @@ import Vocabulary
         #expect(try await flows.due().isEmpty)
     }
 
-    private func take(by store: any LeaseStore, in flows: FlowBench) async throws -> [Grant] {
+    private func take(by store: any LeaseStore, in flows: FlowFixture) async throws -> [Grant] {
         let items = try await store.dueStarts(perJob: 100).map {
-            flows.bench.item(try #require(flows.jobs[$0.name.name]), $0)
+            flows.fixture.item(try #require(flows.jobs[$0.name.name]), $0)
         }
-        return try await store.claim(flows.session, id: flows.bench.request(), items: items)
+        return try await store.claim(flows.session, id: flows.fixture.request(), items: items)
             .flatMap(\.grants)
     }
 }

@@ -4,20 +4,20 @@ import Manifests
 import Testing
 import Vocabulary
 
-/// A bench whose jobs are given as specs, and are called by their names.
-struct FlowBench {
-    let bench: Bench
+/// A fixture whose jobs are given as specs, and are called by their names.
+struct FlowFixture {
+    let fixture: StoreFixture
     var session: SessionID
     private(set) var jobs: [String: ObjectRecord] = [:]
     var snapshot = ClaimContext()
 
     init(_ backEnd: BackEnd, _ specs: [String: Value]) async throws {
-        try await self.init(on: Bench(backEnd), specs)
+        try await self.init(on: StoreFixture(backEnd), specs)
     }
 
-    init(on bench: Bench, _ specs: [String: Value]) async throws {
-        self.bench = bench
-        session = try await bench.session("n1")
+    init(on fixture: StoreFixture, _ specs: [String: Value]) async throws {
+        self.fixture = fixture
+        session = try await fixture.session("n1")
         try await put(specs)
     }
 
@@ -35,13 +35,13 @@ struct FlowBench {
         }
         let edits = try JobGraph(members).members.map {
             ObjectEdit(
-                key: Bench.key($0),
+                key: StoreFixture.key($0),
                 expecting: .any,
                 uid: $1.uid,
                 change: .put(body: [], policy: ClaimPolicy($1.job))
             )
         }
-        for record in try await bench.other.commit(edits, id: bench.request(), author: "ann")
+        for record in try await fixture.other.commit(edits, id: fixture.request(), author: "ann")
             .records
         { jobs[record.key.name] = record }
     }
@@ -49,26 +49,26 @@ struct FlowBench {
     func claim(_ items: [ClaimItem]) async throws -> [Grant] {
         var items = items
         for index in items.indices { items[index].snapshot = snapshot }
-        return try await bench.store.claimWithInputs(session, id: bench.request(), items: items)
+        return try await fixture.store.claimWithInputs(session, id: fixture.request(), items: items)
             .flatMap(\.grants)
     }
 
     /// Claims the instant of a job that is due at this minute.
     @discardableResult
     func tick(_ name: String, minute: Int64 = 1) async throws -> [Grant] {
-        bench.advance(to: minute * 60)
+        fixture.advance(to: minute * 60)
         return try await claim([
-            bench.item(#require(jobs[name]), from: minute * 60 - 60, runs: [minute * 60])
+            fixture.item(#require(jobs[name]), from: minute * 60 - 60, runs: [minute * 60])
         ])
     }
 
     /// Claims all pending starts that are due, or those of one job.
     @discardableResult
     func take(_ name: String? = nil) async throws -> [Grant] {
-        let due = try await bench.store.dueStarts(perJob: 1_000).filter {
+        let due = try await fixture.store.dueStarts(perJob: 1_000).filter {
             $0.name.name == name ?? $0.name.name
         }
-        return try await claim(due.map { bench.item(try #require(jobs[$0.name.name]), $0) })
+        return try await claim(due.map { fixture.item(try #require(jobs[$0.name.name]), $0) })
     }
 
     func end(
@@ -92,7 +92,7 @@ struct FlowBench {
             return completion
         }
         // Twice, as after an answer that was lost.
-        for store in [bench.store, bench.other] {
+        for store in [fixture.store, fixture.other] {
             _ = try await store.finish(session, completions: completions)
         }
     }
@@ -117,31 +117,34 @@ struct FlowBench {
     }
 
     /// The jobs of the pending starts that are due.
-    func due() async throws -> [String] { try await bench.due().map(\.name.name).sorted() }
+    func due() async throws -> [String] { try await fixture.due().map(\.name.name).sorted() }
 
     func skips(_ name: String) async throws -> [SkipReason] {
-        try await bench.skips(#require(jobs[name])).map(\.reason)
+        try await fixture.skips(#require(jobs[name])).map(\.reason)
     }
 
     /// The records of a job, newest first.
     func runs(_ name: String) async throws -> [RunRecord] {
         var filter = RunFilter()
         filter.job = UID("uid-\(name)")
-        return try await bench.other.runs(filter)
+        return try await fixture.other.runs(filter)
     }
 
     /// Such as `b 60`: its job, and the seconds of its instant.
     func label(_ grant: Grant) -> String {
-        let seconds = Bench.at(0).duration(to: grant.key.scheduledTime).milliseconds / 1_000
+        let seconds = StoreFixture.at(0).duration(to: grant.key.scheduledTime).milliseconds / 1_000
         return "\(grant.key.job.text.dropFirst("uid-".count)) \(seconds)"
     }
 
     /// Adds instants to the one backfill that a job has.
     func backfill(_ name: String, _ seconds: [Int64], isParallel: Bool = false) async throws {
-        var order = BackfillOrder(job: Bench.key(name), scheduledTimes: seconds.map(Bench.at))
+        var order = BackfillOrder(
+            job: StoreFixture.key(name),
+            scheduledTimes: seconds.map(StoreFixture.at)
+        )
         order.isParallel = isParallel
         order.id = "of-\(name)"
-        _ = try await bench.store.backfill(order, id: bench.request(), author: "ann")
+        _ = try await fixture.store.backfill(order, id: fixture.request(), author: "ann")
     }
 
     /// Orders the next attempt of a job at the first minute.
@@ -149,8 +152,8 @@ struct FlowBench {
         _ name: String,
         _ scope: FlowOrder.Rerun.Scope = .failure
     ) async throws -> FlowOutcome {
-        let order = FlowOrder.Rerun(UID("uid-\(name)"), Bench.at(60), scope, by: "ann")
-        return try await bench.other.applyFlowOrder(.rerun(order), posting: [])
+        let order = FlowOrder.Rerun(UID("uid-\(name)"), StoreFixture.at(60), scope, by: "ann")
+        return try await fixture.other.applyFlowOrder(.rerun(order), posting: [])
     }
 
     /// Says that a job was done by hand at the first minute.
@@ -159,14 +162,23 @@ struct FlowBench {
         as state: RunState = .succeeded,
         _ results: [String: String] = [:]
     ) async throws -> FlowOutcome {
-        let id = RunID(bench.fresh("M"))
-        var order = FlowOrder.Mark(UID("uid-\(name)"), Bench.at(60), as: state, id, by: "ann")
+        let id = RunID(fixture.fresh("M"))
+        var order = FlowOrder.Mark(
+            UID("uid-\(name)"),
+            StoreFixture.at(60),
+            as: state,
+            id,
+            by: "ann"
+        )
         order.results = results
-        return try await bench.other.applyFlowOrder(.mark(order), posting: [])
+        return try await fixture.other.applyFlowOrder(.mark(order), posting: [])
     }
 
     func applyFlowOrder(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
-        try await bench.other.applyFlowOrder(order(UID("uid-a"), Bench.at(60), "ann"), posting: [])
-            .jobs
+        try await fixture.other.applyFlowOrder(
+            order(UID("uid-a"), StoreFixture.at(60), "ann"),
+            posting: []
+        )
+        .jobs
     }
 }

@@ -5,7 +5,7 @@ import Vocabulary
 
 /// A store that is taken back to what it was, as a restored file or a lost tail would.
 @Suite struct `A store that went back` {
-    let clock = ManualClock(at: Bench.start)
+    let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
     let witness = HistoryWitness()
     let store: WitnessedStore
@@ -18,10 +18,10 @@ import Vocabulary
 
     private func put(_ name: String, id: String) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID(name),
-            change: .put(body: [], policy: Bench.policy())
+            change: .put(body: [], policy: StoreFixture.policy())
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -31,11 +31,11 @@ import Vocabulary
             job: job.uid,
             revision: job.revision,
             subject: .scheduledTimes(
-                from: Bench.start,
-                to: Bench.at(seconds),
+                from: StoreFixture.start,
+                to: StoreFixture.at(seconds),
                 runs: [
                     PlannedRun(
-                        scheduledTime: Bench.at(seconds),
+                        scheduledTime: StoreFixture.at(seconds),
                         run: RunID("run-\(seconds)"),
                         cause: .schedule
                     )
@@ -47,7 +47,7 @@ import Vocabulary
 
     @Test func `claims nothing again, though only claims were forgotten`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
@@ -74,7 +74,7 @@ import Vocabulary
 
     @Test func `is not suspected because a claim that was answered is sent again`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
         _ = try await store.renew(session)
         for _ in 1...3 {
@@ -89,7 +89,7 @@ import Vocabulary
 
     @Test func `is noticed though nothing but its very last claim was forgotten`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
@@ -107,7 +107,7 @@ import Vocabulary
         async throws
     {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
         await model.loseNextClaimResponse()
@@ -132,8 +132,8 @@ import Vocabulary
     }
 
     /// Restores the store, which a renewal finds out.
-    private func beFoundOut() async throws {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+    private func restoreAndDetect() async throws {
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
         _ = try await store.renew(session)
         _ = try await store.renew(session)
@@ -144,7 +144,7 @@ import Vocabulary
     @Test func `and was found out by a renewal works again once anybody has accepted it`()
         async throws
     {
-        try await beFoundOut()
+        try await restoreAndDetect()
         #expect(await refusal { try await put("job", id: "1") } != nil)
         _ = try await WitnessedStore(model, witness: HistoryWitness()).acceptHistory()
         _ = try await put("job", id: "2")
@@ -153,9 +153,9 @@ import Vocabulary
     @Test func `and has counted past what was seen works again only once it is accepted`()
         async throws
     {
-        try await beFoundOut()
+        try await restoreAndDetect()
         let other = WitnessedStore(model, witness: HistoryWitness())
-        let theirs = try await other.openSession(Bench.node("b"), term: .seconds(10))
+        let theirs = try await other.openSession(StoreFixture.node("b"), term: .seconds(10))
         for _ in 0..<5 { _ = try await other.renew(theirs) }
         #expect(await refusal { try await put("job", id: "1") } != nil)
         _ = try await other.acceptHistory()
@@ -172,7 +172,7 @@ import Vocabulary
         await model.restore(backup)
         let second = WitnessedStore(model, witness: HistoryWitness(path: path))
         let error = await refusal {
-            try await second.openSession(Bench.node("a"), term: .seconds(10))
+            try await second.openSession(StoreFixture.node("a"), term: .seconds(10))
         }
         guard case .historyRegressed = error else {
             Issue.record("\(String(describing: error))")
@@ -184,12 +184,12 @@ import Vocabulary
         let folder = try TemporaryFolder()
         let path = folder.path + "/history"
         _ = try await WitnessedStore(model, witness: HistoryWitness(path: path)).identify()
-        let stranger = InMemoryLeaseStore(id: "stranger") { Bench.start }
+        let stranger = InMemoryLeaseStore(id: "stranger") { StoreFixture.start }
         let second = WitnessedStore(stranger, witness: HistoryWitness(path: path))
         for attempt in ["use", "accept"] {
             let error = await refusal {
                 if attempt == "use" {
-                    _ = try await second.openSession(Bench.node("a"), term: .seconds(10))
+                    _ = try await second.openSession(StoreFixture.node("a"), term: .seconds(10))
                 } else {
                     _ = try await second.acceptHistory()
                 }

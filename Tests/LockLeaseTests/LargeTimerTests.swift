@@ -9,8 +9,8 @@ import Vocabulary
 @Suite struct `Large timers` {
     @Test(arguments: BackEnd.allCases)
     func `are read, claimed, ended and removed a few at a time`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
-        let store = timers.bench.store
+        let timers = try await TimerFixture(backEnd)
+        let store = timers.fixture.store
         let payload = String(repeating: "x", count: 1 << 20)
         let keys = (0..<5).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0, payload)), keys)
@@ -45,7 +45,7 @@ import Vocabulary
 
     @Test(arguments: [BackEnd.sqlite, .postgres], [TimerData.byteLimit, 1 << 20])
     func `limit a batch, which small ones do not`(_ backEnd: BackEnd, size: Int) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let keys = (0..<(9 << 20) / size).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0, String(repeating: "x", count: size))), keys)
         if size > TimerData.byteLimit {

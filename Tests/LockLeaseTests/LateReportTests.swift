@@ -6,34 +6,34 @@ import Vocabulary
 @Suite struct `The report of a run that was taken over` {
     @Test(arguments: BackEnd.allCases)
     func `is only shown once another attempt has begun`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let (silent, heir) = try await (bench.session("a"), bench.session("b"))
-        let job = try await bench.put(policy: Bench.policy(nodeLoss: .retry(limit: 1)))
-        let grant = try await bench.run(silent, job)
-        try await bench.expire(silent)
-        let lost = try await bench.store.takeOver(silent, by: heir, limit: 10)
+        let fixture = try StoreFixture(backEnd)
+        let (silent, heir) = try await (fixture.session("a"), fixture.session("b"))
+        let job = try await fixture.put(policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
+        let grant = try await fixture.run(silent, job)
+        try await fixture.expire(silent)
+        let lost = try await fixture.store.takeOver(silent, by: heir, limit: 10)
         #expect(lost.map(\.ending.unconfirmedEnd) == [.nodeSilent])
-        let waiting = try #require(try await bench.due().first)
-        let repetition = try await bench.claim(heir, bench.item(job, waiting)).grant()
+        let waiting = try #require(try await fixture.due().first)
+        let repetition = try await fixture.claim(heir, fixture.item(job, waiting)).grant()
 
         // Twice, as after an answer that was lost.
-        for _ in 1...2 { #expect(try await bench.finish(silent, grant) == .stale(.lost)) }
-        let run = try #require(try await bench.other.run(grant.run))
+        for _ in 1...2 { #expect(try await fixture.finish(silent, grant) == .stale(.lost)) }
+        let run = try #require(try await fixture.other.run(grant.run))
         #expect(run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil)
         #expect(run.ending.lateState == .succeeded)
         #expect(run.reason == "node a was lost; its node later reported: succeeded")
-        #expect(try await bench.finish(heir, repetition) == .recorded(retry: nil))
+        #expect(try await fixture.finish(heir, repetition) == .recorded(retry: nil))
     }
 
     @Test(arguments: BackEnd.allCases, ["lost", "retry(1)"])
     func `lets the chain go on with its results`(_ backEnd: BackEnd, nodeLoss: String) async throws
     {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": ["node_loss": .string(nodeLoss)], "b": ["after": "a"]]
         )
         let grants = try await flow.tick("a")
-        try await flow.bench.store.closeSession(flow.session)
+        try await flow.fixture.store.closeSession(flow.session)
         #expect(try await flow.due() == (nodeLoss == "lost" ? [] : ["a"]))
         try await flow.end(grants, ["rows": "7"])
         #expect(try await flow.due() == ["b"])
@@ -43,17 +43,17 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `gives a run that never began its next attempt`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let grant = try await bench.run(session, bench.put())
-        try await bench.store.closeSession(session)
-        for _ in 1...2 { try await bench.finish(session, grant, as: .returned) }
-        #expect(try await bench.due().map(\.key.attempt) == [2])
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let grant = try await fixture.run(session, fixture.put())
+        try await fixture.store.closeSession(session)
+        for _ in 1...2 { try await fixture.finish(session, grant, as: .returned) }
+        #expect(try await fixture.due().map(\.key.attempt) == [2])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `completes a timer that waits for its repetition`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["node_loss": "retry(1)"])
+        let timers = try await TimerFixture(backEnd, ["node_loss": "retry(1)"])
         try await timers.set()
         _ = try await timers.claim()
         let attempt = try #require(try await timers.timer().run)
@@ -77,16 +77,16 @@ import Vocabulary
         _ backEnd: BackEnd,
         shards: Int64
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": shards > 1 ? ["shards": .integer(shards)] : [:], "b": ["after": "a"]]
         )
         let grants = try await flow.tick("a") + flow.take("a")
         if shards > 1 { try await flow.end(grants.prefix(1)) }
-        try await flow.bench.store.closeSession(flow.session)
+        try await flow.fixture.store.closeSession(flow.session)
         #expect(try await flow.skips("b") == [.after])
         for _ in 1...2 { try await flow.end(grants.suffix(2), as: .returned) }
-        flow.session = try await flow.bench.session("heir")
+        flow.session = try await flow.fixture.session("heir")
         let again = try await flow.take()
         #expect(again.map(\.key.shard) == grants.suffix(2).map(\.key.shard))
         try await flow.end(again)
@@ -95,9 +95,9 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `starts nothing once another job follows the loss`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "b": ["after": ["a": "failed"]]])
+        let flow = try await FlowFixture(backEnd, ["a": [:], "b": ["after": ["a": "failed"]]])
         let grants = try await flow.tick("a")
-        try await flow.bench.store.closeSession(flow.session)
+        try await flow.fixture.store.closeSession(flow.session)
         try await flow.end(grants, as: .returned)
         #expect(try await flow.due() == ["b"])
         #expect(try await flow.runs("a").map(\.state) == [.lost])
@@ -105,13 +105,13 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `starts nothing in a chain that was killed`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "c": ["after": "a"]]
         )
         try await flow.end(flow.tick("a"))
         let grants = try await flow.take("b")
-        try await flow.bench.store.closeSession(flow.session)
+        try await flow.fixture.store.closeSession(flow.session)
         #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["c"])
         try await flow.end(grants, as: .returned)
         #expect(try await flow.due() == [])
@@ -119,11 +119,11 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `starts no shard beside those of a later time`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["shards": 2]])
+        let flow = try await FlowFixture(backEnd, ["a": ["shards": 2]])
         let grants = try await flow.tick("a") + flow.take()
-        try await flow.bench.store.closeSession(flow.session)
+        try await flow.fixture.store.closeSession(flow.session)
         var heir = flow
-        heir.session = try await flow.bench.session("heir")
+        heir.session = try await flow.fixture.session("heir")
         #expect(try await (heir.tick("a", minute: 2) + heir.take()).count == 2)
         try await flow.end(grants, as: .returned)
         #expect(try await flow.due() == [])
@@ -134,18 +134,18 @@ import Vocabulary
         _ backEnd: BackEnd,
         isLate: Bool
     ) async throws {
-        let bench = try Bench(backEnd)
-        let (session, job) = try await (bench.session(), bench.put())
-        let start = try await bench.store.addManualStart(
+        let fixture = try StoreFixture(backEnd)
+        let (session, job) = try await (fixture.session(), fixture.put())
+        let start = try await fixture.store.addManualStart(
             job.key,
-            id: bench.request(),
+            id: fixture.request(),
             author: "ann"
         )
-        let grant = try await bench.claim(session, bench.item(job, start)).grant()
-        if isLate { try await bench.store.closeSession(session) }
-        try await bench.finish(session, grant, as: .returned)
-        #expect(try await bench.due().map(\.cause) == [.manual(by: "ann")])
-        _ = try await bench.store.kill(bench.order(grant.run))
-        #expect(try await bench.due().isEmpty)
+        let grant = try await fixture.claim(session, fixture.item(job, start)).grant()
+        if isLate { try await fixture.store.closeSession(session) }
+        try await fixture.finish(session, grant, as: .returned)
+        #expect(try await fixture.due().map(\.cause) == [.manual(by: "ann")])
+        _ = try await fixture.store.kill(fixture.order(grant.run))
+        #expect(try await fixture.due().isEmpty)
     }
 }

@@ -6,17 +6,20 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `The newest skips of a job` {
     @Test(arguments: BackEnd.allCases)
     func `are found across long gaps`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let job = try await bench.put()
-        let times = [1, 2, 3, 4, 5, 6, 7, 900, 50_000, 50_001].map { Bench.at($0) }
+        let fixture = try StoreFixture(backEnd)
+        let job = try await fixture.put()
+        let times = [1, 2, 3, 4, 5, 6, 7, 900, 50_000, 50_001].map { StoreFixture.at($0) }
         let skips = times.map {
             SkipRange(from: $0 - .milliseconds(1), through: $0, count: 1, reason: .overlap)
         }
-        bench.clock.advance(by: .seconds(60_000))
-        try await bench.store.restore(past: skips.map { .skipped(job.uid, job.key, $0) })
-        for end in [Bench.at(0), Bench.at(6), Bench.at(49_999), Bench.at(900_000)] {
+        fixture.clock.advance(by: .seconds(60_000))
+        try await fixture.store.restore(past: skips.map { .skipped(job.uid, job.key, $0) })
+        for end in [
+            StoreFixture.at(0), StoreFixture.at(6), StoreFixture.at(49_999),
+            StoreFixture.at(900_000),
+        ] {
             for limit in [1, 3, 20] {
-                let found = try await bench.store.newestSkips(
+                let found = try await fixture.store.newestSkips(
                     of: job.uid,
                     through: end,
                     limit: limit
@@ -30,13 +33,13 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `The runs of a job's latest scheduled times` {
     @Test(arguments: BackEnd.allCases)
     func `are found in whatever order they were claimed`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let runs = try await bench.restoreRuns(of: bench.put())
-        #expect(try await Bench.wrongPages(of: runs, in: bench.store) == [])
+        let fixture = try StoreFixture(backEnd)
+        let runs = try await fixture.restoreRuns(of: fixture.put())
+        #expect(try await StoreFixture.wrongPages(of: runs, in: fixture.store) == [])
     }
 }
 
-extension Bench {
+extension StoreFixture {
     /// Gives `job` 200 punctual runs, and then a backfill of 200 times between theirs.
     func restoreRuns(of job: ObjectRecord) async throws -> [RunRecord] {
         let runs = (Int64(0)..<400).map { number in

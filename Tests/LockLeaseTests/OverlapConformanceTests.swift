@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `Overlap` {
     static func skipped(_ seconds: Int64, _ reason: SkipReason) -> SkipRange {
-        let through = Bench.at(seconds)
+        let through = StoreFixture.at(seconds)
         return SkipRange(
             from: Instant(unixMilliseconds: through.unixMilliseconds - 1),
             through: through,
@@ -15,71 +15,73 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `forbidden skips a run while another is open`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.forbid))
-        let first = try await bench.run(session, job)
-        bench.advance(to: 120)
-        #expect(try await bench.claim(session, bench.item(job, from: 60, runs: [120])) == .won([]))
-        #expect(try await bench.skips(job) == [Self.skipped(120, .overlap)])
-        try await bench.finish(session, first)
-        _ = try await bench.run(session, job, from: 120, at: 180)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
+        let first = try await fixture.run(session, job)
+        fixture.advance(to: 120)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .won([])
+        )
+        #expect(try await fixture.skips(job) == [Self.skipped(120, .overlap)])
+        try await fixture.finish(session, first)
+        _ = try await fixture.run(session, job, from: 120, at: 180)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `queued lets as many times wait as the claim allows, in order`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.queue))
-        let first = try await bench.run(session, job, at: 1)
-        bench.advance(to: 302)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.queue))
+        let first = try await fixture.run(session, job, at: 1)
+        fixture.advance(to: 302)
         for from in stride(from: Int64(1), to: 302, by: 43) {
-            var item = bench.item(job, from: from, runs: Array(from + 1...from + 43))
+            var item = fixture.item(job, from: from, runs: Array(from + 1...from + 43))
             item.queueLimit = 300
-            #expect(try await bench.claim(session, item) == .won([]))
+            #expect(try await fixture.claim(session, item) == .won([]))
         }
-        #expect(try await bench.skips(job) == [Self.skipped(302, .overlap)])
-        #expect(try await bench.store.pendingStarts(of: job.uid).count == 300)
-        try await bench.finish(session, first)
-        #expect(try await bench.due().map(\.key.scheduledTime) == [Bench.at(2)])
+        #expect(try await fixture.skips(job) == [Self.skipped(302, .overlap)])
+        #expect(try await fixture.store.pendingStarts(of: job.uid).count == 300)
+        try await fixture.finish(session, first)
+        #expect(try await fixture.due().map(\.key.scheduledTime) == [StoreFixture.at(2)])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `forbidden lets the missed runs of one claim follow each other`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.forbid))
-        bench.advance(to: 600)
-        let item = bench.item(job, runs: [60, 120, 180], cause: .catchUp)
-        var grant = try await bench.claim(session, item).grant()
-        #expect(try await bench.due().isEmpty)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
+        fixture.advance(to: 600)
+        let item = fixture.item(job, runs: [60, 120, 180], cause: .catchUp)
+        var grant = try await fixture.claim(session, item).grant()
+        #expect(try await fixture.due().isEmpty)
         for expected: Int64 in [120, 180] {
-            try await bench.finish(session, grant)
-            let due = try await bench.due()
-            #expect(due.map(\.key.scheduledTime) == [Bench.at(expected)])
+            try await fixture.finish(session, grant)
+            let due = try await fixture.due()
+            #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(expected)])
             #expect(due.map(\.cause) == [.catchUp])
-            grant = try await bench.claim(session, bench.item(job, due[0])).grant()
+            grant = try await fixture.claim(session, fixture.item(job, due[0])).grant()
         }
-        #expect(try await bench.skips(job).isEmpty)
+        #expect(try await fixture.skips(job).isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `forbidden skips missed runs that an older run is in the way of`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.forbid))
-        _ = try await bench.run(session, job)
-        bench.advance(to: 600)
-        let item = bench.item(job, from: 60, runs: [120, 180], cause: .catchUp)
-        #expect(try await bench.claim(session, item) == .won([]))
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
+        _ = try await fixture.run(session, job)
+        fixture.advance(to: 600)
+        let item = fixture.item(job, from: 60, runs: [120, 180], cause: .catchUp)
+        #expect(try await fixture.claim(session, item) == .won([]))
         #expect(
-            try await bench.skips(job) == [
+            try await fixture.skips(job) == [
                 Self.skipped(120, .overlap), Self.skipped(180, .overlap),
             ]
         )
@@ -87,105 +89,117 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `queued lets one run wait and skips further ones`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.queue))
-        let first = try await bench.run(session, job)
-        let pulse = try await bench.store.pulse().pendingStarts
-        bench.advance(to: 180)
-        #expect(try await bench.claim(session, bench.item(job, from: 60, runs: [120])) == .won([]))
-        #expect(try await bench.store.pulse().pendingStarts > pulse)
-        #expect(try await bench.claim(session, bench.item(job, from: 120, runs: [180])) == .won([]))
-        #expect(try await bench.skips(job) == [Self.skipped(180, .overlap)])
-        #expect(try await bench.due().isEmpty)
-        let waiting = try await bench.store.pulse().pendingStarts
-        try await bench.finish(session, first)
-        #expect(try await bench.store.pulse().pendingStarts > waiting)
-        let due = try await bench.due()
-        #expect(due.map(\.key.scheduledTime) == [Bench.at(120)])
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.queue))
+        let first = try await fixture.run(session, job)
+        let pulse = try await fixture.store.pulse().pendingStarts
+        fixture.advance(to: 180)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .won([])
+        )
+        #expect(try await fixture.store.pulse().pendingStarts > pulse)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 120, runs: [180])) == .won([])
+        )
+        #expect(try await fixture.skips(job) == [Self.skipped(180, .overlap)])
+        #expect(try await fixture.due().isEmpty)
+        let waiting = try await fixture.store.pulse().pendingStarts
+        try await fixture.finish(session, first)
+        #expect(try await fixture.store.pulse().pendingStarts > waiting)
+        let due = try await fixture.due()
+        #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(120)])
         #expect(due.map(\.cause) == [.queued])
         // Whoever waits goes first: a newer instant does not overtake it.
-        bench.advance(to: 240)
-        #expect(try await bench.claim(session, bench.item(job, from: 180, runs: [240])) == .won([]))
-        #expect(try await bench.claim(session, bench.item(job, due[0])).grants.count == 1)
+        fixture.advance(to: 240)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 180, runs: [240])) == .won([])
+        )
+        #expect(try await fixture.claim(session, fixture.item(job, due[0])).grants.count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `queued loses no missed run`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.queue))
-        var grant = try await bench.run(session, job)
-        bench.advance(to: 600)
-        let item = bench.item(job, from: 60, runs: [120, 180, 240], cause: .catchUp)
-        #expect(try await bench.claim(session, item) == .won([]))
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.queue))
+        var grant = try await fixture.run(session, job)
+        fixture.advance(to: 600)
+        let item = fixture.item(job, from: 60, runs: [120, 180, 240], cause: .catchUp)
+        #expect(try await fixture.claim(session, item) == .won([]))
         var seen: [Instant] = []
         while true {
-            try await bench.finish(session, grant)
-            guard let next = try await bench.due().first else { break }
+            try await fixture.finish(session, grant)
+            guard let next = try await fixture.due().first else { break }
             seen.append(next.key.scheduledTime)
-            grant = try await bench.claim(session, bench.item(job, next)).grant()
+            grant = try await fixture.claim(session, fixture.item(job, next)).grant()
         }
-        #expect(seen == [Bench.at(120), Bench.at(180), Bench.at(240)])
-        #expect(try await bench.skips(job).isEmpty)
+        #expect(seen == [StoreFixture.at(120), StoreFixture.at(180), StoreFixture.at(240)])
+        #expect(try await fixture.skips(job).isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `replacing kills the old run and keeps only the newest waiting`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.replace, retries: 3))
-        let first = try await bench.run(session, job)
-        let pulse = try await bench.store.pulse()
-        bench.advance(to: 180)
-        #expect(try await bench.claim(session, bench.item(job, from: 60, runs: [120])) == .won([]))
-        #expect(try await bench.store.pulse().kills > pulse.kills)
-        let order = try #require(await bench.store.renew(session).kills.first)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.replace, retries: 3))
+        let first = try await fixture.run(session, job)
+        let pulse = try await fixture.store.pulse()
+        fixture.advance(to: 180)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .won([])
+        )
+        #expect(try await fixture.store.pulse().kills > pulse.kills)
+        let order = try #require(await fixture.store.renew(session).kills.first)
         #expect(order.run == first.run)
         #expect(order.author == "overlap: replace")
-        #expect(try await bench.claim(session, bench.item(job, from: 120, runs: [180])) == .won([]))
-        #expect(try await bench.skips(job) == [Self.skipped(120, .superseded)])
-        #expect(try await bench.due().isEmpty)
+        #expect(
+            try await fixture.claim(session, fixture.item(job, from: 120, runs: [180])) == .won([])
+        )
+        #expect(try await fixture.skips(job) == [Self.skipped(120, .superseded)])
+        #expect(try await fixture.due().isEmpty)
         // What was killed is not retried, whatever its process made of the signal.
-        let ended = try await bench.finish(session, first, as: .failed)
+        let ended = try await fixture.finish(session, first, as: .failed)
         #expect(ended == .recorded(retry: nil))
-        let due = try await bench.due()
+        let due = try await fixture.due()
         #expect(due.map(\.cause) == [.replacement])
-        #expect(due.map(\.key.scheduledTime) == [Bench.at(180)])
-        #expect(try await bench.claim(session, bench.item(job, due[0])).grants.count == 1)
+        #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(180)])
+        #expect(try await fixture.claim(session, fixture.item(job, due[0])).grants.count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `replacing runs only the newest of several missed`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.replace))
-        bench.advance(to: 600)
-        let item = bench.item(job, runs: [60, 120, 180], cause: .catchUp)
-        #expect(try await bench.claim(session, item).grant().key.scheduledTime == Bench.at(180))
-        #expect(try await bench.skips(job).map(\.reason) == [.superseded, .superseded])
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.replace))
+        fixture.advance(to: 600)
+        let item = fixture.item(job, runs: [60, 120, 180], cause: .catchUp)
+        #expect(
+            try await fixture.claim(session, item).grant().key.scheduledTime == StoreFixture.at(180)
+        )
+        #expect(try await fixture.skips(job).map(\.reason) == [.superseded, .superseded])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `allowed up to a limit skips beyond it`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.allow(limit: 2)))
-        bench.advance(to: 180)
-        let item = bench.item(job, runs: [60, 120, 180])
-        #expect(try await bench.claim(session, item).grants.count == 2)
-        #expect(try await bench.skips(job) == [Self.skipped(180, .overlap)])
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: 2)))
+        fixture.advance(to: 180)
+        let item = fixture.item(job, runs: [60, 120, 180])
+        #expect(try await fixture.claim(session, item).grants.count == 2)
+        #expect(try await fixture.skips(job) == [Self.skipped(180, .overlap)])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `allowed without a limit starts everything`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let session = try await bench.session()
-        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil)))
-        bench.advance(to: 180)
-        let item = bench.item(job, runs: [60, 120, 180])
-        #expect(try await bench.claim(session, item).grants.count == 3)
+        let fixture = try StoreFixture(backEnd)
+        let session = try await fixture.session()
+        let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
+        fixture.advance(to: 180)
+        let item = fixture.item(job, runs: [60, 120, 180])
+        #expect(try await fixture.claim(session, item).grants.count == 3)
     }
 }

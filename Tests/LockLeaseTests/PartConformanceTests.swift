@@ -4,10 +4,10 @@ import Vocabulary
 
 @Suite struct `Parts and pools` {
     @Test func `parts that are taken back make no room for further ones`() async throws {
-        let flow = try await FlowBench(.sqlite, ["a": ["shards": 300]])
+        let flow = try await FlowFixture(.sqlite, ["a": ["shards": 300]])
         try await flow.tick("a")
-        let part = try await flow.bench.due()[0]
-        _ = try await flow.bench.store.cancel(part.id, of: part.key.job, by: "ann")
+        let part = try await flow.fixture.due()[0]
+        _ = try await flow.fixture.store.cancel(part.id, of: part.key.job, by: "ann")
         #expect(try await flow.take().count == 255)
     }
 
@@ -15,7 +15,7 @@ import Vocabulary
     func `all parts end before the job has, and a failed one goes again alone`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a", "shards": "{{after.a.n}}"], "c": ["after": "b"]]
         )
@@ -36,18 +36,18 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `the end of the last part says how the instant has gone`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a", "shards": 3, "retries": 1]]
         )
         try await flow.end(flow.tick("a"))
         try await flow.take()
         let parts = try await flow.take()
-        let start = try await flow.bench.store.eventHead()
+        let start = try await flow.fixture.store.eventHead()
         try await flow.end(parts.prefix(1), as: .failed)
         try await flow.end(flow.take(), as: .failed)
         try await flow.end(parts.dropFirst())
-        let batches = try #require(try await flow.bench.other.events(after: start, limit: 20))
+        let batches = try #require(try await flow.fixture.other.events(after: start, limit: 20))
         var consequences: [RunConsequence] = []
         for case .ended(_, let consequence) in batches.flatMap(\.events) {
             consequences.append(consequence)
@@ -59,7 +59,7 @@ import Vocabulary
     func `one claim writes a part for each of 50 nodes, and each waits for its own`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": ["shards": "nodes", "retries": 1, "start_deadline": "2m"]]
         )
@@ -72,7 +72,7 @@ import Vocabulary
         try await flow.end(own)
         try await flow.tick("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
-        flow.bench.advance(to: 180)
+        flow.fixture.advance(to: 180)
         #expect(try await flow.take().count == 49)
     }
 
@@ -80,24 +80,24 @@ import Vocabulary
     func `a pool gives its place to the highest priority, unless nobody takes that`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             [
                 "a": ["pool": "db"], "b": ["pool": "db", "priority": 5],
                 "c": ["pool": "db", "priority": 1],
             ]
         )
-        try await flow.bench.other.post([
+        try await flow.fixture.other.post([
             PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
         ])
         for name in ["a", "b", "c"] { try await flow.tick(name) }
         let first = try await flow.take()
         #expect(first.map(\.key.job.text) == ["uid-b"])
-        flow.bench.advance(to: 70)
+        flow.fixture.advance(to: 70)
         #expect(try await flow.take() == [])
         try await flow.end(first)
         #expect(try await flow.take("a") == [])
-        flow.bench.advance(to: 72)
+        flow.fixture.advance(to: 72)
         #expect(try await flow.take("a").count == 1)
     }
 
@@ -105,15 +105,15 @@ import Vocabulary
     func `a pool keeps its place only once for a start that nobody takes`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": ["pool": "db", "shards": 3], "b": ["pool": "db", "priority": 5]]
         )
-        try await flow.bench.other.post([
+        try await flow.fixture.other.post([
             PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
         ])
         for name in ["a", "b"] { try await flow.tick(name) }
-        flow.bench.advance(to: 62)
+        flow.fixture.advance(to: 62)
         for _ in 1...3 { try await flow.end(flow.take("a")) }
         #expect(try await flow.due() == ["b"])
     }
@@ -121,7 +121,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `a run on every node waits while its claims name no node`(_ backEnd: BackEnd) async throws
     {
-        var flow = try await FlowBench(backEnd, ["a": ["shards": "nodes"]])
+        var flow = try await FlowFixture(backEnd, ["a": ["shards": "nodes"]])
         try await flow.tick("a")
         #expect(try await flow.take().isEmpty)
         #expect(try await flow.skips("a").isEmpty)
@@ -133,7 +133,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases, [false, true])
     func `killing a pending retry ends the step`(_ backEnd: BackEnd, hasShards: Bool) async throws {
         let spec: Value = hasShards ? ["retries": 1, "shards": 2] : ["retries": 1]
-        let flow = try await FlowBench(backEnd, ["a": spec, "tidy": ["after": ["a": "ended"]]])
+        let flow = try await FlowFixture(backEnd, ["a": spec, "tidy": ["after": ["a": "ended"]]])
         var grants = try await flow.tick("a")
         if hasShards {
             grants = try await flow.take()
@@ -141,7 +141,7 @@ import Vocabulary
         }
         try await flow.end(grants.prefix(1), as: .failed)
         #expect(try await flow.due() == ["a"])
-        _ = try await flow.bench.store.kill(flow.bench.order(try #require(grants.first).run))
+        _ = try await flow.fixture.store.kill(flow.fixture.order(try #require(grants.first).run))
         #expect(try await flow.due() == ["tidy"])
     }
 }

@@ -9,26 +9,26 @@ import Vocabulary
         "pod": ["namespace": "shop", "spec": ["containers": [["name": "a"]]]],
     ]
 
-    private func unwatched(_ flow: FlowBench) async throws -> [RunRecord] {
+    private func unwatched(_ flow: FlowFixture) async throws -> [RunRecord] {
         var filter = RunFilter()
         filter.session = .unowned
         filter.states = [.open]
-        return try await flow.bench.other.runs(filter)
+        return try await flow.fixture.other.runs(filter)
     }
 
     /// Two nodes try it, and the first one wins.
-    private func adopt(_ flow: FlowBench, by session: SessionID) async throws -> Grant {
+    private func adopt(_ flow: FlowFixture, by session: SessionID) async throws -> Grant {
         let former = try #require(try await unwatched(flow).first)
-        let ids = (1...2).map { _ in RunID(flow.bench.fresh("run-")) }
-        for (id, store) in zip(ids, [flow.bench.store, flow.bench.other]) {
+        let ids = (1...2).map { _ in RunID(flow.fixture.fresh("run-")) }
+        for (id, store) in zip(ids, [flow.fixture.store, flow.fixture.other]) {
             _ = try await store.applyFlowOrder(
                 .adopt(former.key.job, former.id, as: id, by: NodeName("n2"), session),
                 posting: []
             )
         }
-        let run = try #require(try await flow.bench.other.run(ids[0]))
-        let closed = try await flow.bench.store.run(former.id)
-        #expect(try await flow.bench.store.run(ids[1]) == nil)
+        let run = try #require(try await flow.fixture.other.run(ids[0]))
+        let closed = try await flow.fixture.store.run(former.id)
+        #expect(try await flow.fixture.store.run(ids[1]) == nil)
         #expect(closed?.state == .returned && closed?.values.pod?.successor == run.id)
         #expect(run.claimedAt == former.claimedAt && former.values.pod?.unwatchedSince != nil)
         #expect(
@@ -41,15 +41,15 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases, [true, false])
     func `outlives its session, and keeps its kill`(_ backEnd: BackEnd, isClosed: Bool) async throws
     {
-        let flow = try await FlowBench(backEnd, ["a": Self.spec])
-        let store = flow.bench.store
+        let flow = try await FlowFixture(backEnd, ["a": Self.spec])
+        let store = flow.fixture.store
         let first = try #require(try await flow.tick("a").first)
-        let heir = try await flow.bench.session("n2")
-        _ = try await store.kill(flow.bench.order(first.run))
+        let heir = try await flow.fixture.session("n2")
+        _ = try await store.kill(flow.fixture.order(first.run))
         if isClosed {
             try await store.closeSession(flow.session)
         } else {
-            try await flow.bench.expire(flow.session)
+            try await flow.fixture.expire(flow.session)
         }
         _ = try await store.takeOver(flow.session, by: heir, limit: 100)
         #expect(try await store.sessions().allSatisfy { $0.openRuns == 0 })
@@ -60,7 +60,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `keeps its place and its retries while nodes change`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec.with(["retries": 1]), "b": ["after": "a"]]
         )
@@ -80,19 +80,19 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases, ["paused", "edited", "deleted"])
     func `is taken over whatever becomes of its job`(_ backEnd: BackEnd, fate: String) async throws
     {
-        var flow = try await FlowBench(backEnd, ["a": Self.spec])
+        var flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let first = try await flow.tick("a")
         try await flow.put(["a": fate == "edited" ? [:] : Self.spec], paused: "a")
-        if fate == "deleted" { _ = try await flow.bench.delete("a") }
+        if fate == "deleted" { _ = try await flow.fixture.delete("a") }
         try await flow.end(first, as: .returned)
         let next = try await adopt(flow, by: flow.session)
         try await flow.end([next])
-        #expect(try await flow.bench.store.run(next.run)?.state == .succeeded)
+        #expect(try await flow.fixture.store.run(next.run)?.state == .succeeded)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `stays one part of its instant`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec.with(["shards": 2]), "b": ["after": "a"]]
         )
@@ -107,7 +107,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is lost once its Pod is gone`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": Self.spec.with(["node_loss": "retry(1)"])])
+        let flow = try await FlowFixture(backEnd, ["a": Self.spec.with(["node_loss": "retry(1)"])])
         let run = try #require(try await flow.tick("a").first)
         var end = Completion(
             run: run.run,
@@ -118,18 +118,18 @@ import Vocabulary
             retryDelay: .zero
         )
         end.hasNoPod = true
-        _ = try await flow.bench.store.finish(flow.session, completions: [end])
+        _ = try await flow.fixture.store.finish(flow.session, completions: [end])
         #expect(try await unwatched(flow) == [])
         #expect(try await flow.take().map(\.key.attempt) == [2])
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
     func `is given up, watched or not`(_ backEnd: BackEnd, isLeft: Bool) async throws {
-        let flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let run = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([run], as: .returned) }
-        _ = try await flow.bench.store.applyFlowOrder(.abandon(run.key.job, run.run), posting: [])
-        #expect(try await flow.bench.other.run(run.run)?.state == .lost)
+        _ = try await flow.fixture.store.applyFlowOrder(.abandon(run.key.job, run.run), posting: [])
+        #expect(try await flow.fixture.other.run(run.run)?.state == .lost)
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
@@ -137,11 +137,11 @@ import Vocabulary
         _ backEnd: BackEnd,
         isLeft: Bool
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let grant = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([grant], as: .returned) }
-        _ = try await flow.bench.store.acceptHistory()
-        let run = try #require(try await flow.bench.store.run(grant.run))
+        _ = try await flow.fixture.store.acceptHistory()
+        let run = try #require(try await flow.fixture.store.run(grant.run))
         #expect(
             run.state == .lost && run.ending.reason == StoreHistory.reason && run.values.pod != nil
         )

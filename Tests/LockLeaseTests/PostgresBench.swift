@@ -7,8 +7,8 @@ import Testing
 import Vocabulary
 
 /// One PostgreSQL store, seen through a proxy that breaks and by somebody whom nothing happens to.
-struct PostgresBench {
-    let clock = ManualClock(at: Bench.start)
+struct PostgresFixture {
+    let clock = ManualClock(at: StoreFixture.start)
     let proxy: ServerProxy
     /// Through the proxy.
     let store: PostgresLeaseStore
@@ -63,11 +63,11 @@ struct PostgresBench {
 
     func put(
         _ name: String = "job",
-        policy: ClaimPolicy = Bench.policy(.allow(limit: nil)),
+        policy: ClaimPolicy = StoreFixture.policy(.allow(limit: nil)),
         id: String = UUID().uuidString
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
             change: .put(body: [], policy: policy)
@@ -77,7 +77,7 @@ struct PostgresBench {
 
     /// The run of one second of `job`, from where its cursor stands.
     func next(_ job: ObjectRecord) async throws -> ClaimItem {
-        let at = try await other.cursors(of: [job.uid])[job.uid] ?? Bench.start
+        let at = try await other.cursors(of: [job.uid])[job.uid] ?? StoreFixture.start
         return item(job, from: at)
     }
 

@@ -21,13 +21,15 @@ import Vocabulary
         let fresh = PostgresServer.direct(try PostgresServer.freshURL())
         role = String(try #require(fresh.split(separator: "=").last))
         url = "postgres://\(role):first@\(try #require(fresh.split(separator: "@").last))"
-        admin = try PostgresBench.connection(to: fresh)
+        admin = try PostgresFixture.connection(to: fresh)
         settings.callTimeout = .deadline
         try execute("CREATE ROLE \(role) LOGIN PASSWORD 'first'")
         try execute("CREATE SCHEMA AUTHORIZATION \(role)")
     }
 
-    private func execute(_ sql: String) throws { try admin.execute(sql, until: PostgresBench.soon) }
+    private func execute(_ sql: String) throws {
+        try admin.execute(sql, until: PostgresFixture.soon)
+    }
 
     private func dropConnections() throws {
         try execute(
@@ -44,7 +46,7 @@ import Vocabulary
             currentURL: { setting.url.withLock { $0 } },
             settings: settings
         )
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         try execute("ALTER ROLE \(role) PASSWORD 'second'")
         try dropConnections()
         setting.url.withLock { $0 = url.replacing(":first@", with: ":second@") }
@@ -79,7 +81,7 @@ import Vocabulary
     @Test func `all threads work on one connection if the server grants no more`() async throws {
         try execute("ALTER ROLE \(role) CONNECTION LIMIT 1")
         let store = try PostgresLeaseStore(url: url, settings: settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let seen = try await store.pulse()
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 1...10 {
@@ -98,21 +100,21 @@ import Vocabulary
     }
 
     @Test func `no other client of the server or pooler finds a setting or a lock`() async throws {
-        let benches = try [PostgresBench(), PostgresBench()]
-        for bench in benches {
-            let job = try await bench.put()
-            let start = try await bench.other.addManualStart(
+        let benches = try [PostgresFixture(), PostgresFixture()]
+        for fixture in benches {
+            let job = try await fixture.put()
+            let start = try await fixture.other.addManualStart(
                 job.key,
                 id: RequestID("1"),
                 author: "ann"
             )
             #expect(start.id == PendingStartID(1))
-            _ = try await bench.other.pulse(after: bench.other.pulse(), within: .zero)
+            _ = try await fixture.other.pulse(after: fixture.other.pulse(), within: .zero)
         }
         let application = try Connection(
             to: ServerAddress(PostgresServer.url()),
             within: .deadline,
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
         let leftovers = """
             SELECT name FROM pg_settings WHERE setting<>reset_val AND source='session'
@@ -125,7 +127,7 @@ import Vocabulary
         // The pooler hands out its server processes in turn.
         for _ in 1...20 {
             #expect(
-                try application.run([.once(leftovers)], until: PostgresBench.soon)[0].map {
+                try application.run([.once(leftovers)], until: PostgresFixture.soon)[0].map {
                     $0.text(0)
                 } == []
             )

@@ -10,32 +10,32 @@ import Vocabulary
 
 @Suite(.tags(.integration))
 struct PostgresFlowLockTests {
-    private let postgres: PostgresBench
-    private let flows: FlowBench
+    private let postgres: PostgresFixture
+    private let flows: FlowFixture
     /// Stands for a member that is in the middle of a commit.
     private let member: Connection
 
     init() async throws {
-        let postgres = try PostgresBench {
+        let postgres = try PostgresFixture {
             $0.lockTimeout = .seconds(60)
             $0.callTimeout = .seconds(60)
         }
         var settings = await postgres.other.settings
-        let bench = try Bench { clock in
+        let fixture = try StoreFixture { clock in
             settings.clock = { clock.now }
             let store = try PostgresLeaseStore(url: postgres.url, settings: settings)
             return StorePair(store: store, other: store)
         }
         self.postgres = postgres
-        flows = try await FlowBench(
-            on: bench,
+        flows = try await FlowFixture(
+            on: fixture,
             ["a": ["schedule": "* * * * *"], "b": ["after": "a"]]
         )
         member = try postgres.connection()
     }
 
     private func hold(_ steps: [Step]) throws {
-        _ = try member.run([Step("BEGIN")] + steps, until: PostgresBench.soon)
+        _ = try member.run([Step("BEGIN")] + steps, until: PostgresFixture.soon)
     }
 
     private func locks(of tenant: String) async throws -> [Step] {
@@ -51,7 +51,7 @@ struct PostgresFlowLockTests {
             """
         )
         try await requireEventually {
-            try member.run([waiters], until: PostgresBench.soon)[0].first?.integer(0) == 1
+            try member.run([waiters], until: PostgresFixture.soon)[0].first?.integer(0) == 1
         }
     }
 
@@ -62,10 +62,10 @@ struct PostgresFlowLockTests {
         meanwhile: () async throws -> Void = {}
     ) async throws {
         let flows = flows
-        async let ended: Void = flows.end(grants, by: flows.bench.store, in: lane)
+        async let ended: Void = flows.end(grants, by: flows.fixture.store, in: lane)
         try await requireWaiter()
         try await meanwhile()
-        _ = try member.run([Step("COMMIT")], until: PostgresBench.soon)
+        _ = try member.run([Step("COMMIT")], until: PostgresFixture.soon)
         try await ended
         #expect(try await flows.due() == ["b"])
     }
@@ -75,18 +75,18 @@ struct PostgresFlowLockTests {
     ])
     func `only a writer of events holds up their feed`(statement: String, visible: Int) async throws
     {
-        let store = flows.bench.store
+        let store = flows.fixture.store
         let head = try await store.eventHead()
         try hold([Step(statement)])
         _ = try await flows.tick("a")
         #expect(try await store.events(after: head, limit: 10)?.count == visible)
-        _ = try member.run([Step("ROLLBACK")], until: PostgresBench.soon)
+        _ = try member.run([Step("ROLLBACK")], until: PostgresFixture.soon)
         #expect(try await store.events(after: head, limit: 10)?.count == 1)
     }
 
     @Test func `another tenant's commit holds up no chain`() async throws {
         try hold(await locks(of: "shop"))
-        try await flows.end(flows.tick("a"), by: flows.bench.store, in: .flows(tenant: "default"))
+        try await flows.end(flows.tick("a"), by: flows.fixture.store, in: .flows(tenant: "default"))
         #expect(try await flows.due() == ["b"])
     }
 
@@ -96,11 +96,11 @@ struct PostgresFlowLockTests {
         let grants = try await flows.tick("a")
         try hold(await locks(of: "default"))
         try await endWaiting(grants, in: .flows(tenant: "default")) {
-            let plain = try await flows.bench.put("plain")
-            flows.bench.advance(to: 120)
-            let item = flows.bench.item(plain, from: 60, runs: [120])
-            let run = try await flows.bench.claim(flows.session, item).grant()
-            #expect(try await flows.bench.finish(flows.session, run) == .recorded(retry: nil))
+            let plain = try await flows.fixture.put("plain")
+            flows.fixture.advance(to: 120)
+            let item = flows.fixture.item(plain, from: 60, runs: [120])
+            let run = try await flows.fixture.claim(flows.session, item).grant()
+            #expect(try await flows.fixture.finish(flows.session, run) == .recorded(retry: nil))
         }
     }
 
@@ -133,10 +133,10 @@ struct PostgresFlowLockTests {
         _ = try await postgres.other.identify()
         let locks = await postgres.other.aliasLocks(for: orders[0])
         try hold([try #require(locks)])
-        let store = flows.bench.store
+        let store = flows.fixture.store
         async let outcome = store.timers(orders[1], posting: [])
         try await requireWaiter()
-        _ = try member.run([Step("COMMIT")], until: PostgresBench.soon)
+        _ = try member.run([Step("COMMIT")], until: PostgresFixture.soon)
         let added = try await outcome.added
         #expect(added == 1)
         #expect(try await store.timers(orders[0], posting: []).added == 0)

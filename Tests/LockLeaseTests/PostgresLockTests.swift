@@ -12,31 +12,34 @@ import Vocabulary
 /// look at its session while it commits; a pending start or a kill that leaves its job's turn as it
 /// was.
 @Suite struct `Processes on one PostgreSQL store` {
-    private let soon = PostgresBench.soon
+    private let soon = PostgresFixture.soon
 
     @Test(.tags(.integration))
     func `are told who stopped in the middle of a transaction, and then go on`() async throws {
-        let bench = try PostgresBench { $0.lockTimeout = .milliseconds(300) }
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture { $0.lockTimeout = .milliseconds(300) }
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         // As a stopped process would leave it: begun, locked, and no further word.
-        let stopped = try bench.connection()
+        let stopped = try fixture.connection()
         _ = try stopped.run([Step("BEGIN"), Step("UPDATE cursor SET turn=turn")], until: soon)
-        let items = [try await bench.next(job)]
+        let items = [try await fixture.next(job)]
         let error = await expectFailure(\.isUnavailable) {
-            try await bench.store.claim(session, id: RequestID("1"), items: items)
+            try await fixture.store.claim(session, id: RequestID("1"), items: items)
         }
         #expect(error?.description.contains("store locked by rota@elsewhere/7") == true)
         #expect(error?.description.contains("idle in transaction") == true)
         // The heart beats meanwhile, and the store is neither lost nor in doubt.
-        #expect(try await bench.store.renew(session).beat == Beat(1))
+        #expect(try await fixture.store.renew(session).beat == Beat(1))
         let timeout = "SELECT set_config('idle_in_transaction_session_timeout', '100ms', false)"
         _ = try stopped.run([Step(timeout)], until: soon)
         var outcomes: [ClaimOutcome] = []
         await eventually("the server puts an end to it") {
             outcomes =
-                (try? await bench.store.claim(session, id: RequestID("2"), items: items)) ?? []
+                (try? await fixture.store.claim(session, id: RequestID("2"), items: items)) ?? []
             return !outcomes.isEmpty
         }
         #expect(outcomes.first?.grants.count == 1)
@@ -44,13 +47,16 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `hear of no event before those that got their numbers earlier`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        let start = try await bench.other.eventHead()
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let start = try await fixture.other.eventHead()
         // Has its number, and commits last.
-        let slow = try bench.connection()
+        let slow = try fixture.connection()
         _ = try slow.run(
             [
                 Step("BEGIN"), Step("SELECT pg_current_xact_id()"),
@@ -58,24 +64,24 @@ import Vocabulary
             ],
             until: soon
         )
-        let items = [try await bench.next(job)]
-        _ = try await bench.other.claim(session, id: RequestID("1"), items: items)
+        let items = [try await fixture.next(job)]
+        _ = try await fixture.other.claim(session, id: RequestID("1"), items: items)
         // Nobody is kept waiting for it, and the later event is not told first.
-        #expect(try await bench.store.events(after: start, limit: 10) == [])
-        #expect(try await bench.store.eventHead() <= start)
+        #expect(try await fixture.store.events(after: start, limit: 10) == [])
+        #expect(try await fixture.store.eventHead() <= start)
         _ = try slow.run([Step("COMMIT")], until: soon)
-        let told = try await bench.store.events(after: start, limit: 10)
+        let told = try await fixture.store.events(after: start, limit: 10)
         #expect(told?.map(\.events.count) == [0, 1])
     }
 
     @Test(.tags(.integration))
     func `try again after a deadlock, which nobody hears of`() async throws {
-        let bench = try PostgresBench {
+        let fixture = try PostgresFixture {
             $0.lockTimeout = .deadline
             $0.callTimeout = .deadline
         }
-        let jobs = [try await bench.put("a"), try await bench.put("b")]
-        let other = try bench.connection()
+        let jobs = [try await fixture.put("a"), try await fixture.put("b")]
+        let other = try fixture.connection()
         _ = try other.run(
             [
                 Step("SELECT set_config('deadlock_timeout', '10s', false)"), Step("BEGIN"),
@@ -83,13 +89,13 @@ import Vocabulary
             ],
             until: soon
         )
-        async let edited = bench.store.commit(
+        async let edited = fixture.store.commit(
             jobs.map { job in
                 ObjectEdit(
                     key: job.key,
                     expecting: .any,
                     uid: job.uid,
-                    change: .put(body: [1], policy: Bench.policy())
+                    change: .put(body: [1], policy: StoreFixture.policy())
                 )
             },
             id: RequestID("1"),
@@ -113,13 +119,13 @@ import Vocabulary
             until: soon
         )
         #expect(try await edited.records.count == 2)
-        #expect(try await bench.other.object(jobs[0].key)?.version == Version(2))
+        #expect(try await fixture.other.object(jobs[0].key)?.version == Version(2))
     }
 
     @Test(.tags(.integration))
     func `claim by no calendar that an edit has changed already`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
         let key = ObjectKey(tenant: "default", kind: .calendar, name: "c")
         func edit(_ body: UInt8) -> ObjectEdit {
             ObjectEdit(
@@ -129,11 +135,14 @@ import Vocabulary
                 change: .put(body: [body], policy: nil)
             )
         }
-        let first = try await bench.other.commit([edit(1)], id: RequestID("1"), author: "ann")
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let first = try await fixture.other.commit([edit(1)], id: RequestID("1"), author: "ann")
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         // An edit that has its lock, has not committed yet, and is not seen by anybody.
-        let editor = try bench.connection()
+        let editor = try fixture.connection()
         _ = try editor.run(
             [
                 Step("BEGIN"),
@@ -152,14 +161,14 @@ import Vocabulary
             ],
             until: soon
         )
-        let plain = try await bench.next(job)
+        let plain = try await fixture.next(job)
         let item = ClaimItem(
             job: plain.job,
             revision: plain.revision,
             subject: plain.subject,
             calendars: [CalendarVersion(name: "c", digest: first.records[0].digest)]
         )
-        async let outcome = bench.store.claim(session, id: RequestID("2"), items: [item])
+        async let outcome = fixture.store.claim(session, id: RequestID("2"), items: [item])
         let isWaiting = Step(
             "SELECT count(*) FROM pg_locks WHERE NOT granted AND locktype='advisory'"
         )
@@ -168,38 +177,41 @@ import Vocabulary
         }
         _ = try editor.run([Step("COMMIT")], until: soon)
         #expect(try await outcome == [.stale(current: Revision(epoch: 1, sequence: 99))])
-        #expect(try await bench.other.runs(RunFilter()).isEmpty)
+        #expect(try await fixture.other.runs(RunFilter()).isEmpty)
     }
 
     @Test(.tags(.integration))
     func `that commit under a session which ends meanwhile claim nothing`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         for round in 0..<2 {
             // The second time the store remembers job and session and does not look first.
-            let item = try await bench.next(job)
-            _ = try await bench.store.claim(session, id: RequestID("\(round)"), items: [item])
+            let item = try await fixture.next(job)
+            _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
         }
-        let item = try await bench.next(job)
-        let beat = try await bench.other.sessions()[0].beat
-        #expect(try await bench.other.expire(session, observed: beat))
+        let item = try await fixture.next(job)
+        let beat = try await fixture.other.sessions()[0].beat
+        #expect(try await fixture.other.expire(session, observed: beat))
         await #expect(throws: StoreError.sessionLost) {
-            try await bench.store.claim(session, id: RequestID("late"), items: [item])
+            try await fixture.store.claim(session, id: RequestID("late"), items: [item])
         }
-        #expect(try await bench.other.runs(RunFilter()).count == 2)
+        #expect(try await fixture.other.runs(RunFilter()).count == 2)
     }
 
     @Test(.tags(.integration))
     func `notice whatever another one did to a job they remember`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put(policy: Bench.policy(.forbid, retries: 1))
-        bench.clock.advance(by: .seconds(3_600))
-        let mine = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        let theirs = try await bench.other.openSession(Bench.node("b"), term: .seconds(10))
-        let first = try await bench.next(job)
-        let won = try await bench.store.claim(mine, id: RequestID("1"), items: [first])
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put(policy: StoreFixture.policy(.forbid, retries: 1))
+        fixture.clock.advance(by: .seconds(3_600))
+        let mine = try await fixture.store.openSession(StoreFixture.node("a"), term: .seconds(10))
+        let theirs = try await fixture.other.openSession(StoreFixture.node("b"), term: .seconds(10))
+        let first = try await fixture.next(job)
+        let won = try await fixture.store.claim(mine, id: RequestID("1"), items: [first])
         // Somebody else ends its run and starts the next one: there is no room now.
         let grant = try won[0].grant()
         let completion = Completion(
@@ -210,20 +222,24 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
-        #expect(try await bench.other.finish(mine, completions: [completion]).count == 1)
-        let second = try await bench.next(job)
-        _ = try await bench.other.claim(theirs, id: RequestID("2"), items: [second])
+        #expect(try await fixture.other.finish(mine, completions: [completion]).count == 1)
+        let second = try await fixture.next(job)
+        _ = try await fixture.other.claim(theirs, id: RequestID("2"), items: [second])
         #expect(
-            try await bench.store.claim(mine, id: RequestID("3"), items: [second])
-                == [.taken(cursor: try await bench.other.cursors(of: [job.uid])[job.uid] ?? .epoch)]
+            try await fixture.store.claim(mine, id: RequestID("3"), items: [second])
+                == [
+                    .taken(
+                        cursor: try await fixture.other.cursors(of: [job.uid])[job.uid] ?? .epoch
+                    )
+                ]
         )
-        let third = try await bench.next(job)
-        let skipped = try await bench.store.claim(mine, id: RequestID("4"), items: [third])
+        let third = try await fixture.next(job)
+        let skipped = try await fixture.store.claim(mine, id: RequestID("4"), items: [third])
         #expect(skipped == [.won([])])
-        let skips = try await bench.other.skips(
+        let skips = try await fixture.other.skips(
             of: job.uid,
             from: .epoch,
-            through: Bench.at(10_000),
+            through: StoreFixture.at(10_000),
             limit: 10
         )
         #expect(skips.map(\.reason) == [.overlap])
@@ -231,15 +247,18 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `end no run by what they knew of it before somebody killed it`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        let item = try await bench.next(job)
-        let won = try await bench.store.claim(session, id: RequestID("1"), items: [item])
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 1))
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let item = try await fixture.next(job)
+        let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let run = try won[0].grant()
         // A kill that has its lock and has not committed: the run still looks unharmed.
-        let killer = try bench.connection()
+        let killer = try fixture.connection()
         _ = try killer.run(
             [
                 Step("BEGIN"), Step("UPDATE cursor SET turn=turn+1"),
@@ -255,7 +274,7 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
-        async let finished = bench.store.finish(session, completions: [completion])
+        async let finished = fixture.store.finish(session, completions: [completion])
         let isWaiting = Step("SELECT count(*) FROM pg_locks WHERE NOT granted")
         try await requireEventually {
             try killer.run([isWaiting], until: soon)[0].first?.integer(0) == 1
@@ -263,36 +282,39 @@ import Vocabulary
         _ = try killer.run([Step("COMMIT")], until: soon)
         // A run with a kill order has no next attempt, however it ended.
         #expect(try await finished == [.recorded(retry: nil)])
-        #expect(try await bench.other.pendingStarts(of: job.uid).isEmpty)
+        #expect(try await fixture.other.pendingStarts(of: job.uid).isEmpty)
     }
 
     @Test(.tags(.integration))
     func `move the turn of a job with whatever of it they change`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        let connection = try bench.connection()
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let connection = try fixture.connection()
         var turns: [Int64] = []
         func note() throws {
             let rows = try connection.run([Step("SELECT turn FROM cursor")], until: soon)
             turns.append(try #require(rows[0].first?.integer(0)))
         }
         try note()
-        let item = try await bench.next(job)
-        let won = try await bench.store.claim(session, id: RequestID("1"), items: [item])
+        let item = try await fixture.next(job)
+        let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let run = try won[0].grant().run
         try note()
-        _ = try await bench.store.addManualStart(job.key, id: RequestID("2"), author: "ann")
+        _ = try await fixture.store.addManualStart(job.key, id: RequestID("2"), author: "ann")
         try note()
-        let order = KillOrder(run: run, author: "ann", grace: nil, requestedAt: bench.clock.now)
-        _ = try await bench.store.kill(order)
+        let order = KillOrder(run: run, author: "ann", grace: nil, requestedAt: fixture.clock.now)
+        _ = try await fixture.store.kill(order)
         try note()
-        try await bench.store.closeSession(session)
+        try await fixture.store.closeSession(session)
         try note()
-        _ = try await bench.put()
+        _ = try await fixture.put()
         try note()
-        _ = try await bench.store.acceptHistory()
+        _ = try await fixture.store.acceptHistory()
         try note()
         #expect(turns == (0...6).map { $0 })
     }
@@ -302,16 +324,16 @@ import Vocabulary
         async throws
     {
         let url = try PostgresServer.freshURL()
-        let clock = ManualClock(at: Bench.start)
+        let clock = ManualClock(at: StoreFixture.start)
         var settings = PostgresStoreSettings()
         settings.clock = { clock.now }
         let stores = try (0..<4).map { _ in try PostgresLeaseStore(url: url, settings: settings) }
         let edits = (0..<6).map { number in
             ObjectEdit(
-                key: Bench.key("job-\(number)"),
+                key: StoreFixture.key("job-\(number)"),
                 expecting: .any,
                 uid: UID("uid-\(number)"),
-                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
+                change: .put(body: [], policy: StoreFixture.policy(.allow(limit: nil)))
             )
         }
         let jobs = try await stores[0].commit(edits, id: RequestID("jobs"), author: "ann").records
@@ -358,7 +380,7 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `may have stores of their own in one database`() async throws {
-        let (one, two) = (try PostgresBench(), try PostgresBench())
+        let (one, two) = (try PostgresFixture(), try PostgresFixture())
         let job = try await one.put()
         #expect(try await two.store.object(job.key) == nil)
         #expect(try await one.store.identify().id != two.store.identify().id)
@@ -374,16 +396,19 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `close a session that leaves very much behind`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put(
-            policy: Bench.policy(.allow(limit: nil), nodeLoss: .retry(limit: 1))
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put(
+            policy: StoreFixture.policy(.allow(limit: nil), nodeLoss: .retry(limit: 1))
         )
-        bench.clock.advance(by: .seconds(7_200))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        fixture.clock.advance(by: .seconds(7_200))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         let plan = (1...1_200).map { second in
             let id = String(repeating: "0", count: 4 - "\(second)".count) + "\(second)"
             return PlannedRun(
-                scheduledTime: Bench.at(Int64(second)),
+                scheduledTime: StoreFixture.at(Int64(second)),
                 run: RunID("r-\(id)"),
                 cause: .catchUp
             )
@@ -391,19 +416,24 @@ import Vocabulary
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .scheduledTimes(from: Bench.start, to: Bench.at(1_200), runs: plan, skips: [])
+            subject: .scheduledTimes(
+                from: StoreFixture.start,
+                to: StoreFixture.at(1_200),
+                runs: plan,
+                skips: []
+            )
         )
-        let outcomes = try await bench.store.claim(session, id: RequestID("1"), items: [item])
+        let outcomes = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.count == 1_200)
-        try await bench.store.closeSession(session)
-        let view = try await bench.other.sessions()[0]
+        try await fixture.store.closeSession(session)
+        let view = try await fixture.other.sessions()[0]
         #expect(!view.isLive && view.openRuns == 0)
         var filter = RunFilter()
         filter.states = [.lost]
         filter.limit = 5_000
-        let lost = try await bench.other.runs(filter)
+        let lost = try await fixture.other.runs(filter)
         #expect(lost.count == 1_200)
         #expect(Set(lost.map(\.reason)) == ["node a ended its session"])
-        #expect(try await bench.other.pendingStarts(of: job.uid).count == 1_200)
+        #expect(try await fixture.other.pendingStarts(of: job.uid).count == 1_200)
     }
 }

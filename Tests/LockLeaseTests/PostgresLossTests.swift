@@ -13,31 +13,34 @@ import Vocabulary
 @Suite struct `An answer lost on the way` {
     @Test(.tags(.integration))
     func `of a claim is found out by sending the same claim again`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         for round in 0..<10 {
-            let items = [try await bench.next(job)]
+            let items = [try await fixture.next(job)]
             let id = RequestID("claim-\(round)")
-            bench.proxy.loseAnswers(with: "UPDATE 1")
+            fixture.proxy.loseAnswers(with: "UPDATE 1")
             await expectFailure(\.isUnknown) {
-                try await bench.store.claim(session, id: id, items: items)
+                try await fixture.store.claim(session, id: id, items: items)
             }
-            #expect(bench.proxy.lossesLeft == 0)
+            #expect(fixture.proxy.lossesLeft == 0)
             // Nothing is sent before somebody has looked at who answers now.
             await expectFailure(\.isUnavailable) {
-                try await bench.store.claim(session, id: id, items: items)
+                try await fixture.store.claim(session, id: id, items: items)
             }
-            _ = try await bench.store.identify()
-            let before = try await bench.other.identify().writes
-            let outcomes = try await bench.store.claim(session, id: id, items: items)
+            _ = try await fixture.store.identify()
+            let before = try await fixture.other.identify().writes
+            let outcomes = try await fixture.store.claim(session, id: id, items: items)
             #expect(outcomes[0].grants.map(\.fence) == [FencingToken(Int64(round + 1))])
             // It changed nothing but that it was written: that is what a standby has to confirm.
-            #expect(try await bench.other.identify().writes == before)
+            #expect(try await fixture.other.identify().writes == before)
         }
-        #expect(try await bench.other.runs(RunFilter()).count == 10)
-        let touched = try bench.connection().run(
+        #expect(try await fixture.other.runs(RunFilter()).count == 10)
+        let touched = try fixture.connection().run(
             [Step("SELECT touched FROM meta")],
             until: .now + .seconds(9)
         )
@@ -46,53 +49,62 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `that was a question lost on the way is one as well`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         // The second claim of a job takes one round trip, so that what is lost is the COMMIT.
         for round in 0..<2 {
-            let item = try await bench.next(job)
-            _ = try await bench.store.claim(session, id: RequestID("\(round)"), items: [item])
+            let item = try await fixture.next(job)
+            _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
         }
-        let items = [try await bench.next(job)]
-        bench.proxy.loseNextQuestion()
+        let items = [try await fixture.next(job)]
+        fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnknown) {
-            try await bench.store.claim(session, id: RequestID("lost"), items: items)
+            try await fixture.store.claim(session, id: RequestID("lost"), items: items)
         }
-        #expect(try await bench.other.runs(RunFilter()).count == 2)
-        _ = try await bench.store.identify()
-        let outcomes = try await bench.store.claim(session, id: RequestID("lost"), items: items)
+        #expect(try await fixture.other.runs(RunFilter()).count == 2)
+        _ = try await fixture.store.identify()
+        let outcomes = try await fixture.store.claim(session, id: RequestID("lost"), items: items)
         #expect(outcomes[0].grants.count == 1)
-        #expect(try await bench.other.runs(RunFilter()).count == 3)
+        #expect(try await fixture.other.runs(RunFilter()).count == 3)
     }
 
     @Test(.tags(.integration))
     func `before anything was to be committed is no doubt`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        let items = [try await bench.next(job)]
-        bench.proxy.loseNextQuestion()
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let items = [try await fixture.next(job)]
+        fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnavailable) {
-            try await bench.store.claim(session, id: RequestID("lost"), items: items)
+            try await fixture.store.claim(session, id: RequestID("lost"), items: items)
         }
         // A transaction that was begun before does not go on on a connection that is made now.
-        _ = try await bench.store.identify()
-        #expect(try await bench.other.runs(RunFilter()).isEmpty)
+        _ = try await fixture.store.identify()
+        #expect(try await fixture.other.runs(RunFilter()).isEmpty)
     }
 
     @Test(.tags(.integration))
     func `of a finish, a pending start, a kill or an edit is found out in the same way`()
         async throws
     {
-        let bench = try PostgresBench()
-        let job = try await bench.put(policy: Bench.policy(.allow(limit: nil), retries: 1))
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        let item = try await bench.next(job)
-        let won = try await bench.store.claim(session, id: RequestID("1"), items: [item])
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 1))
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let item = try await fixture.next(job)
+        let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let grant = try won[0].grant()
         let completion = Completion(
             run: grant.run,
@@ -102,74 +114,80 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
-        let finished = try await bench.again {
+        let finished = try await fixture.again {
             try await $0.finish(session, completions: [completion])
         }
         #expect(finished == [.recorded(retry: PendingStartID(1))])
-        #expect(try await bench.other.pendingStarts(of: job.uid).count == 1)
-        let start = try await bench.again {
+        #expect(try await fixture.other.pendingStarts(of: job.uid).count == 1)
+        let start = try await fixture.again {
             try await $0.addManualStart(job.key, id: RequestID("2"), author: "ann")
         }
         #expect(start.id == PendingStartID(2))
-        #expect(try await bench.other.pendingStarts(of: job.uid).count == 2)
+        #expect(try await fixture.other.pendingStarts(of: job.uid).count == 2)
         let order = KillOrder(
             run: grant.run,
             author: "ann",
             grace: nil,
-            requestedAt: bench.clock.now
+            requestedAt: fixture.clock.now
         )
-        _ = try await bench.again { try await $0.kill(order) }
-        #expect(try await bench.other.pendingStarts(of: job.uid).map(\.id) == [start.id])
+        _ = try await fixture.again { try await $0.kill(order) }
+        #expect(try await fixture.other.pendingStarts(of: job.uid).map(\.id) == [start.id])
         let edit = ObjectEdit(
-            key: Bench.key("other"),
+            key: StoreFixture.key("other"),
             expecting: .absent,
             uid: UID("u"),
-            change: .put(body: [1], policy: Bench.policy())
+            change: .put(body: [1], policy: StoreFixture.policy())
         )
-        let batch = try await bench.again {
+        let batch = try await fixture.again {
             try await $0.commit([edit], id: RequestID("3"), author: "ann")
         }
-        #expect(try await bench.other.pulse().head == batch.position)
+        #expect(try await fixture.other.pulse().head == batch.position)
         #expect(batch.records[0].version == Version(1))
     }
 
     @Test(.tags(.integration))
     func `of a renewal costs nothing but the beat`() async throws {
-        let bench = try PostgresBench()
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        #expect(try await bench.store.renew(session).beat == Beat(1))
-        bench.proxy.loseAnswers(with: "UPDATE 1")
-        await expectFailure(\.isUnknown) { try await bench.store.renew(session) }
+        let fixture = try PostgresFixture()
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        #expect(try await fixture.store.renew(session).beat == Beat(1))
+        fixture.proxy.loseAnswers(with: "UPDATE 1")
+        await expectFailure(\.isUnknown) { try await fixture.store.renew(session) }
         // The other threads of the store know as well that somebody must look first.
-        await expectFailure(\.isUnavailable) { try await bench.store.sessions() }
-        await expectFailure(\.isUnavailable) { try await bench.store.pulse() }
-        _ = try await bench.store.identify()
-        #expect(try await bench.store.renew(session).beat == Beat(3))
+        await expectFailure(\.isUnavailable) { try await fixture.store.sessions() }
+        await expectFailure(\.isUnavailable) { try await fixture.store.pulse() }
+        _ = try await fixture.store.identify()
+        #expect(try await fixture.store.renew(session).beat == Beat(3))
     }
 
     @Test(.tags(.integration))
     func `never makes two of one, whatever is lost how often`() async throws {
-        let bench = try PostgresBench()
-        let jobs = [try await bench.put("a"), try await bench.put("b")]
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture()
+        let jobs = [try await fixture.put("a"), try await fixture.put("b")]
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         var random = SeededGenerator(seed: .random(in: 0...UInt64.max))
         var won = 0
         for round in 0..<60 {
-            let items = [try await bench.next(jobs[0]), try await bench.next(jobs[1])]
+            let items = [try await fixture.next(jobs[0]), try await fixture.next(jobs[1])]
             let id = RequestID("claim-\(round)")
             switch Int.random(in: 0..<4, using: &random) {
-            case 0: bench.proxy.loseAnswers(with: "UPDATE 1")
-            case 1: bench.proxy.loseNextQuestion()
+            case 0: fixture.proxy.loseAnswers(with: "UPDATE 1")
+            case 1: fixture.proxy.loseNextQuestion()
             default: break
             }
             var outcomes: [ClaimOutcome]?
             while outcomes == nil {
                 do {
-                    outcomes = try await bench.store.claim(session, id: id, items: items)
+                    outcomes = try await fixture.store.claim(session, id: id, items: items)
                 } catch {
                     guard error.isUnknown || error.isUnavailable else { throw error }
-                    _ = try? await bench.store.identify()
+                    _ = try? await fixture.store.identify()
                 }
             }
             won += outcomes?.flatMap(\.grants).count ?? 0
@@ -177,7 +195,7 @@ import Vocabulary
         #expect(won == 120)
         var filter = RunFilter()
         filter.limit = 1_000
-        let runs = try await bench.other.runs(filter)
+        let runs = try await fixture.other.runs(filter)
         #expect(runs.count == 120)
         #expect(Set(runs.map(\.key)).count == 120)
         for job in jobs {
@@ -187,7 +205,7 @@ import Vocabulary
     }
 }
 
-extension PostgresBench {
+extension PostgresFixture {
     /// Makes a call whose answer is lost, and then the same call again.
     fileprivate func again<Answer>(
         _ call: (PostgresLeaseStore) async throws -> Answer

@@ -7,12 +7,12 @@ import Vocabulary
 /// Timers that are set after another one, and so without a read.
 @Suite(.tags(.integration))
 struct PostgresNewTimerTests {
-    private let bench: PostgresBench
+    private let fixture: PostgresFixture
     private let job: ObjectRecord
 
     init() async throws {
-        bench = try PostgresBench()
-        job = try await bench.put()
+        fixture = try PostgresFixture()
+        job = try await fixture.put()
         _ = try await set(["first"])
     }
 
@@ -20,17 +20,17 @@ struct PostgresNewTimerTests {
         let setting = TimerSetting(.after(.seconds(60)), requestToken: 1)
         let changes = keys.map { TimerChange(.set(setting), TimerKey($0)) }
         let action = TimerOrder.Action.change(changes, revision: job.revision, capacity: capacity)
-        return try await bench.store.timers(TimerOrder(action, of: job.uid), posting: [])
+        return try await fixture.store.timers(TimerOrder(action, of: job.uid), posting: [])
     }
 
     private func storedCount() async throws -> Int? {
-        try await bench.other.timerSummary().jobs[job.uid]?.total
+        try await fixture.other.timerSummary().jobs[job.uid]?.total
     }
 
     @Test func `the first round trip is the commit`() async throws {
         #expect(try await set(["a", "b"]).added == 2)
         #expect(try await storedCount() == 3)
-        bench.proxy.loseNextQuestion()
+        fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnknown) { try await set(["c"]) }
     }
 
@@ -42,14 +42,14 @@ struct PostgresNewTimerTests {
     }
 
     @Test func `an edit by another member is noticed`() async throws {
-        _ = try await bench.put(policy: Bench.policy(.forbid))
+        _ = try await fixture.put(policy: StoreFixture.policy(.forbid))
         #expect(try await set(["a"]).obstacle == .stale)
         #expect(try await storedCount() == 1)
     }
 
     @Test func `a new epoch is noticed`() async throws {
-        let acceptance = HistoryAcceptance(ofEpoch: 7, at: Bench.start)
-        try await bench.other.post([.put(HistoryAcceptance.key, acceptance.bytes)])
+        let acceptance = HistoryAcceptance(ofEpoch: 7, at: StoreFixture.start)
+        try await fixture.other.post([.put(HistoryAcceptance.key, acceptance.bytes)])
         #expect(try await set(["a"]).responses.first?.timer?.epoch == 7)
     }
 }

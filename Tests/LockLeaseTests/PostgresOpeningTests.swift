@@ -7,7 +7,7 @@ import Vocabulary
 
 /// What a schema must be before anybody writes to it, and what is said of one that is not.
 @Suite struct `A schema for a PostgreSQL store` {
-    private let soon = PostgresBench.soon
+    private let soon = PostgresFixture.soon
     let url: String
     var schema: String { url.split(separator: "=").last.map(String.init) ?? "" }
 
@@ -17,28 +17,40 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `whose pending starts warn of something is used as any other`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put()
-        _ = try bench.connection().execute(
+        let fixture = try PostgresFixture()
+        let job = try await fixture.put()
+        _ = try fixture.connection().execute(
             """
             CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql
             AS 'BEGIN RAISE WARNING ''watched''; RETURN NULL; END';
             CREATE TRIGGER watch AFTER UPDATE ON cursor FOR EACH STATEMENT EXECUTE FUNCTION warn();
             """,
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
-        bench.clock.advance(by: .seconds(60))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        let run = PlannedRun(scheduledTime: Bench.at(60), run: RunID("warned"), cause: .schedule)
+        fixture.clock.advance(by: .seconds(60))
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let run = PlannedRun(
+            scheduledTime: StoreFixture.at(60),
+            run: RunID("warned"),
+            cause: .schedule
+        )
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .scheduledTimes(from: Bench.at(0), to: Bench.at(60), runs: [run], skips: [])
+            subject: .scheduledTimes(
+                from: StoreFixture.at(0),
+                to: StoreFixture.at(60),
+                runs: [run],
+                skips: []
+            )
         )
         // Once: a commit that is in doubt would have to be looked at and sent again.
-        let outcomes = try await bench.other.claim(session, id: RequestID("w"), items: [item])
+        let outcomes = try await fixture.other.claim(session, id: RequestID("w"), items: [item])
         _ = try #require(outcomes.first).grant()
-        _ = try await bench.other.pulse()
+        _ = try await fixture.other.pulse()
     }
 
     @Test(.tags(.integration)) func `is made by whoever comes first, also all at once`()
@@ -58,7 +70,7 @@ import Vocabulary
     @Test(.tags(.integration)) func `that holds somebody else's tables is left as it is`()
         async throws
     {
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         try admin.execute(
             "CREATE SCHEMA \(schema); CREATE TABLE \(schema).orders(id int)",
             until: soon
@@ -73,7 +85,7 @@ import Vocabulary
     @Test(.tags(.integration)) func `of a newer release is left as it is`() async throws {
         let store = try PostgresLeaseStore(url: url)
         _ = try await store.identify()
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         _ = try admin.run([.once("INSERT INTO migration VALUES(99, now())")], until: soon)
         let later = try PostgresLeaseStore(url: url)
         let error = await expectFailure(\.isIncompatible) { try await later.identify() }
@@ -81,7 +93,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration)) func `may be all that its user is allowed`() async throws {
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         try admin.execute(
             """
             CREATE ROLE \(schema) LOGIN PASSWORD 'plain';
@@ -90,19 +102,22 @@ import Vocabulary
             until: soon
         )
         let place = try #require(url.split(separator: "@").last)
-        let bench = try PostgresBench(on: "postgres://\(schema):plain@\(place)")
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(60))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        let item = try await bench.next(job)
-        let outcomes = try await bench.other.claim(session, id: RequestID("1"), items: [item])
+        let fixture = try PostgresFixture(on: "postgres://\(schema):plain@\(place)")
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(60))
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let item = try await fixture.next(job)
+        let outcomes = try await fixture.other.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.count == 1)
-        #expect(try await bench.other.prune(StoreRetention()) == 0)
-        #expect(try await bench.other.examine().isEmpty)
+        #expect(try await fixture.other.prune(StoreRetention()) == 0)
+        #expect(try await fixture.other.examine().isEmpty)
     }
 
     @Test(.tags(.integration)) func `that may not be made says what to grant`() async throws {
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         try admin.execute("CREATE ROLE \(schema) LOGIN PASSWORD 'plain'", until: soon)
         let place = try #require(url.split(separator: "@").last)
         let store = try PostgresLeaseStore(url: "postgres://\(schema):plain@\(place)")
@@ -139,19 +154,19 @@ import Vocabulary
     @Test(.tags(.integration))
     func `tells those who wait that something has moved`() async throws {
         // Without a notification, each of these waits would hang; a pooler passes none on.
-        let bench = try PostgresBench {
+        let fixture = try PostgresFixture {
             if !PostgresServer.isPooled { $0.pulseInterval = .forever }
         }
-        let job = try await bench.put()
-        let seen = try await bench.store.pulse()
-        #expect(try await bench.store.pulse(after: seen, within: .milliseconds(50)) == seen)
-        async let news = bench.store.pulse(after: seen, within: .forever)
-        _ = try await bench.other.addManualStart(job.key, id: RequestID("1"), author: "ann")
+        let job = try await fixture.put()
+        let seen = try await fixture.store.pulse()
+        #expect(try await fixture.store.pulse(after: seen, within: .milliseconds(50)) == seen)
+        async let news = fixture.store.pulse(after: seen, within: .forever)
+        _ = try await fixture.other.addManualStart(job.key, id: RequestID("1"), author: "ann")
         #expect(try await news.pendingStarts == seen.pendingStarts + 1)
         // Whoever has seen less than there is does not wait.
-        let later = try await bench.store.pulse(after: seen, within: .forever)
+        let later = try await fixture.store.pulse(after: seen, within: .forever)
         #expect(later.pendingStarts == seen.pendingStarts + 1)
-        let waiting = Task { try await bench.store.pulse(after: later, within: .forever) }
+        let waiting = Task { try await fixture.store.pulse(after: later, within: .forever) }
         waiting.cancel()
         #expect(try await waiting.value == later)
     }

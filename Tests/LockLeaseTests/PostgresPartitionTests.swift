@@ -9,21 +9,21 @@ import Vocabulary
 @testable import PostgresStore
 
 @Suite(.tags(.integration)) struct PostgresPartitionTests {
-    private func fillPartitions(of bench: PostgresBench, by admin: Connection) async throws {
+    private func fillPartitions(of fixture: PostgresFixture, by admin: Connection) async throws {
         try admin.execute(
             """
-            CREATE SCHEMA \(bench.schema);
+            CREATE SCHEMA \(fixture.schema);
             \(Migration.first.script(storeID: "old")) INSERT INTO migration VALUES(1, now());
             CREATE TABLE closed_run_1 PARTITION OF closed_run FOR VALUES FROM ('1') TO ('2');
             CREATE TABLE closed_run_2 PARTITION OF closed_run FOR VALUES FROM ('a') TO ('b');
             CREATE TABLE failure();
             GRANT SELECT ON closed_run TO pg_monitor;
             """,
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
-        let now = Bench.start.unixMilliseconds
+        let now = StoreFixture.start.unixMilliseconds
         for name in ["0", "1", "2"] {
-            _ = try await bench.put(name, policy: Bench.policy(keep: 10_000))
+            _ = try await fixture.put(name, policy: StoreFixture.policy(keep: 10_000))
         }
         try admin.execute(
             """
@@ -33,18 +33,18 @@ import Vocabulary
             FROM generate_series(1000, 3499) AS n;
             INSERT INTO skip VALUES('uid-0', \(now), 1, 7, 'misfire', \(now));
             """,
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
     }
 
     @Test func `are merged without a loss, and without waiting for a dump`() async throws {
         // Upkeep that waited for a lock would hang.
-        let bench = try PostgresBench { $0.lockTimeout = .seconds(86_400) }
-        let admin = try bench.connection()
-        try await fillPartitions(of: bench, by: admin)
+        let fixture = try PostgresFixture { $0.lockTimeout = .seconds(86_400) }
+        let admin = try fixture.connection()
+        try await fillPartitions(of: fixture, by: admin)
         var filter = RunFilter()
         filter.limit = 10_000
-        let runs = try await bench.store.runs(filter)
+        let runs = try await fixture.store.runs(filter)
         let stages: [(sql: String, partitions: Int64)] = [
             ("BEGIN; LOCK closed_run IN ACCESS SHARE MODE", 3),
             ("COMMIT; \(HistoryTables.conversion); COMMIT; BEGIN; TABLE closed_run_1", 1),
@@ -54,39 +54,39 @@ import Vocabulary
             "SELECT count(*) FROM pg_inherits WHERE inhparent='closed_run'::regclass"
         )
         for (sql, partitions) in stages {
-            try admin.execute(sql, until: PostgresBench.soon)
+            try admin.execute(sql, until: PostgresFixture.soon)
             try await requireEventually {
-                #expect(try await bench.other.prune(StoreRetention()) == 0)
-                return try admin.run([count], until: PostgresBench.soon)[0].first?.integer(0)
+                #expect(try await fixture.other.prune(StoreRetention()) == 0)
+                return try admin.run([count], until: PostgresFixture.soon)[0].first?.integer(0)
                     == partitions
             }
-            #expect(try await bench.store.runs(filter) == runs && runs.count == 2_500)
+            #expect(try await fixture.store.runs(filter) == runs && runs.count == 2_500)
             #expect(
-                try await bench.store.lastFailures(in: "default").map(\.id.text) == [
+                try await fixture.store.lastFailures(in: "default").map(\.id.text) == [
                     "3499", "3497",
                 ]
             )
-            let skips = try await bench.store.skips(
+            let skips = try await fixture.store.skips(
                 of: UID("uid-0"),
                 from: .epoch,
-                through: Bench.start,
+                through: StoreFixture.start,
                 limit: 9
             )
             #expect(skips.map(\.count) == [7])
         }
         let grant = Step("SELECT has_table_privilege('pg_monitor', 'closed_run', 'SELECT')")
-        #expect(try admin.run([grant], until: PostgresBench.soon)[0].first?.flag(0) == true)
-        #expect(try admin.run([Step("TABLE failure")], until: PostgresBench.soon)[0].count == 2)
+        #expect(try admin.run([grant], until: PostgresFixture.soon)[0].first?.flag(0) == true)
+        #expect(try admin.run([Step("TABLE failure")], until: PostgresFixture.soon)[0].count == 2)
     }
 
     @Test func `that are empty do not make the first round fail`() async throws {
-        let bench = try PostgresBench()
-        let admin = try bench.connection()
-        try await fillPartitions(of: bench, by: admin)
+        let fixture = try PostgresFixture()
+        let admin = try fixture.connection()
+        try await fillPartitions(of: fixture, by: admin)
         let query = Step.once("SELECT \(HistoryTables.isMerged)")
         try await requireEventually {
-            await #expect(throws: Never.self) { try await bench.other.prune(StoreRetention()) }
-            return try admin.run([query], until: PostgresBench.soon)[0].first?.flag(0) == true
+            await #expect(throws: Never.self) { try await fixture.other.prune(StoreRetention()) }
+            return try admin.run([query], until: PostgresFixture.soon)[0].first?.flag(0) == true
         }
     }
 }

@@ -23,34 +23,40 @@ import Vocabulary
     @Test(.tags(.integration))
     func `is down is away at once, and looked at when it is back`() async throws {
         // A call that waited for its limit would hang.
-        let bench = try PostgresBench(on: url) {
+        let fixture = try PostgresFixture(on: url) {
             // A pooler makes its clients wait for a server.
             $0.callTimeout = PostgresServer.isPooled ? $0.callTimeout : .forever
             $0.connectTimeout = .forever
         }
-        let job = try await bench.put()
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
+        let job = try await fixture.put()
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         try await PostgresServer.run(["stop", folder])
-        await expectFailure(\.isUnavailable) { try await bench.other.sessions() }
+        await expectFailure(\.isUnavailable) { try await fixture.other.sessions() }
         for _ in 0..<(PostgresServer.isPooled ? 1 : 20) {
-            await expectFailure(\.isUnavailable) { try await bench.other.renew(session) }
-            await expectFailure(\.isUnavailable) { try await bench.other.identify() }
+            await expectFailure(\.isUnavailable) { try await fixture.other.renew(session) }
+            await expectFailure(\.isUnavailable) { try await fixture.other.identify() }
         }
         try await PostgresServer.start(in: folder)
         // It answers again, but nobody has asked yet who answers.
-        await expectFailure(\.isUnavailable) { try await bench.other.renew(session) }
-        await eventually("it is found") { (try? await bench.other.identify()) != nil }
-        #expect(try await bench.other.renew(session).beat == Beat(1))
-        #expect(try await bench.other.object(job.key) == job)
+        await expectFailure(\.isUnavailable) { try await fixture.other.renew(session) }
+        await eventually("it is found") { (try? await fixture.other.identify()) != nil }
+        #expect(try await fixture.other.renew(session).beat == Beat(1))
+        #expect(try await fixture.other.object(job.key) == job)
         try await PostgresServer.run(["remove", folder])
     }
 
     @Test(.tags(.integration))
     func `is killed again and again forgets nothing that it acknowledged`() async throws {
-        let bench = try PostgresBench(on: url)
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(36_000))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture(on: url)
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(36_000))
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
         let progress = Progress()
         let killing = Task { [folder] in
             defer { progress.isDone.store(true, ordering: .relaxed) }
@@ -63,18 +69,18 @@ import Vocabulary
                 try await PostgresServer.start(in: folder)
             }
         }
-        var (won, cursor, number) = ([Grant](), Bench.start, 0)
+        var (won, cursor, number) = ([Grant](), StoreFixture.start, 0)
         while !progress.isDone.load(ordering: .relaxed) {
             number += 1
-            let item = bench.item(job, from: cursor)
+            let item = fixture.item(job, from: cursor)
             let id = RequestID("claim-\(number)")
             var outcome: ClaimOutcome?
             while outcome == nil {
                 do {
-                    outcome = try await bench.other.claim(session, id: id, items: [item])[0]
+                    outcome = try await fixture.other.claim(session, id: id, items: [item])[0]
                 } catch {
                     guard error.isUnknown || error.isUnavailable else { throw error }
-                    _ = try? await bench.other.identify()
+                    _ = try? await fixture.other.identify()
                 }
             }
             won.append(try #require(outcome?.grants.first))
@@ -84,7 +90,7 @@ import Vocabulary
         try await killing.value
         var filter = RunFilter()
         filter.limit = 10_000
-        let runs = try await bench.other.runs(filter)
+        let runs = try await fixture.other.runs(filter)
         #expect(runs.count == won.count && won.count > 90)
         #expect(Set(runs.map(\.id)) == Set(won.map(\.run)))
         #expect(won.map(\.fence.rawValue) == (1...Int64(won.count)).map { $0 })
@@ -93,18 +99,18 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `was restored from yesterday is refused until somebody accepts that`() async throws {
-        let bench = try PostgresBench(on: url)
-        let store = WitnessedStore(bench.other, witness: HistoryWitness())
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let fixture = try PostgresFixture(on: url)
+        let store = WitnessedStore(fixture.other, witness: HistoryWitness())
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         try await PostgresServer.run(["stop", folder])
         let place = try String(contentsOfFile: folder + "/place", encoding: .utf8)
             .trimmingCharacters(in: .whitespacesAndNewlines)
         try await copy("\(place)/data", to: "\(place)/yesterday")
         try await PostgresServer.start(in: folder)
         await eventually("it is back") { (try? await store.identify()) != nil }
-        let item = try await bench.next(job)
+        let item = try await fixture.next(job)
         let first = try await store.claim(session, id: RequestID("1"), items: [item])
         #expect(first[0].grants.count == 1)
         _ = try await store.renew(session)
@@ -121,79 +127,82 @@ import Vocabulary
             return false
         }
         _ = try await store.acceptHistory()
-        #expect(try await bench.other.runs(RunFilter()).isEmpty)
-        #expect(try await bench.other.cursors(of: [job.uid]) == [job.uid: bench.clock.now])
+        #expect(try await fixture.other.runs(RunFilter()).isEmpty)
+        #expect(try await fixture.other.cursors(of: [job.uid]) == [job.uid: fixture.clock.now])
         try await PostgresServer.run(["remove", folder])
     }
 
     @Test(.tags(.integration))
     func `waits for a standby in vain has not answered yet`() async throws {
-        let bench = try PostgresBench(on: url) { $0.callTimeout = .deadline }
-        let job = try await bench.put()
-        bench.clock.advance(by: .seconds(3_600))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        let item = try await bench.next(job)
-        let admin = try PostgresBench.connection(to: url)
+        let fixture = try PostgresFixture(on: url) { $0.callTimeout = .deadline }
+        let job = try await fixture.put()
+        fixture.clock.advance(by: .seconds(3_600))
+        let session = try await fixture.other.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        let item = try await fixture.next(job)
+        let admin = try PostgresFixture.connection(to: url)
         func set(_ names: String) throws {
             let sql = "ALTER SYSTEM SET synchronous_standby_names = '\(names)'"
-            _ = try admin.run([.once(sql)], until: PostgresBench.soon)
-            _ = try admin.run([.once("SELECT pg_reload_conf()")], until: PostgresBench.soon)
+            _ = try admin.run([.once(sql)], until: PostgresFixture.soon)
+            _ = try admin.run([.once("SELECT pg_reload_conf()")], until: PostgresFixture.soon)
             try admin.waitForSetting("synchronous_standby_names", names)
         }
         try set("nobody")
         await eventually("it is remarked upon") {
-            let remarks = try? await bench.other.examine()
+            let remarks = try? await fixture.other.examine()
             return remarks?.contains { $0.code == "store-no-standby" } == true
         }
         // The deadline passes while the server waits for the standby.
         let impatient = try await withGrowingTimeout(from: .milliseconds(700)) {
             timeout -> PostgresLeaseStore? in
             var settings = PostgresStoreSettings()
-            settings.clock = { [clock = bench.clock] in clock.now }
+            settings.clock = { [clock = fixture.clock] in clock.now }
             settings.callTimeout = timeout
             let impatient = try PostgresLeaseStore(url: url, settings: settings)
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: RequestID("1"), items: [item])
             }
             let waiting = Step("SELECT count(*) FROM pg_stat_activity WHERE wait_event='SyncRep'")
-            let count = try admin.run([waiting], until: PostgresBench.soon)[0].first?.integer(0)
+            let count = try admin.run([waiting], until: PostgresFixture.soon)[0].first?.integer(0)
             guard count != 0 || error?.isUnknown == true else { return nil }
             #expect(error?.isUnknown == true)
             return impatient
         }
         await eventually("the same store recovers") { (try? await impatient.identify()) != nil }
         // Here somebody ends the waiting: the commit is done, as it says, but on one machine only.
-        _ = try await bench.other.identify()
+        _ = try await fixture.other.identify()
         let cancelling = Task { [url] in try await Self.cancelWaiting(at: url) }
         let error = await expectFailure(\.isUnknown) {
-            try await bench.other.claim(session, id: RequestID("1"), items: [item])
+            try await fixture.other.claim(session, id: RequestID("1"), items: [item])
         }
         cancelling.cancel()
         try await cancelling.value
         #expect(error?.description.contains("canceling wait for synchronous replication") == true)
         try set("")
-        _ = try await bench.other.identify()
-        let outcomes = try await bench.other.claim(session, id: RequestID("1"), items: [item])
+        _ = try await fixture.other.identify()
+        let outcomes = try await fixture.other.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.map(\.fence) == [FencingToken(1)])
         try await PostgresServer.run(["remove", folder])
     }
 
     /// Ends every wait for a standby, until the task is cancelled.
     private static func cancelWaiting(at url: String) async throws {
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         let sql = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event='SyncRep'"
         while !Task.isCancelled {
-            _ = try admin.run([Step(sql)], until: PostgresBench.soon)
+            _ = try admin.run([Step(sql)], until: PostgresFixture.soon)
             await Task.yield()
         }
     }
 
     @Test(.tags(.integration))
     func `does not sync its files, or takes no writes, is refused by name`() async throws {
-        let admin = try PostgresBench.connection(to: url)
+        let admin = try PostgresFixture.connection(to: url)
         func set(_ sql: String) throws {
-            _ = try admin.run([.once("ALTER SYSTEM SET \(sql)")], until: PostgresBench.soon)
-            _ = try admin.run([.once("SELECT pg_reload_conf()")], until: PostgresBench.soon)
+            _ = try admin.run([.once("ALTER SYSTEM SET \(sql)")], until: PostgresFixture.soon)
+            _ = try admin.run([.once("SELECT pg_reload_conf()")], until: PostgresFixture.soon)
         }
         try set("fsync = off")
         try admin.waitForSetting("fsync", "off")
@@ -225,7 +234,7 @@ extension Connection {
     /// Waits until a change of the server's settings has come through to this connection.
     fileprivate func waitForSetting(_ name: String, _ value: String) throws {
         let ask = Step("SELECT current_setting($1)", [.text(name)])
-        let deadline = PostgresBench.soon
+        let deadline = PostgresFixture.soon
         while try run([ask], until: deadline)[0].first?.text(0) != value {}
     }
 }

@@ -13,17 +13,17 @@ import Vocabulary
 struct PostgresTimerBatchTests {
     private typealias Outcome = Result<TimerOutcome, StoreError>
 
-    private let server: PostgresBench
-    private let flow: FlowBench
+    private let server: PostgresFixture
+    private let flow: FlowFixture
     private let names = ["a", "b", "c"]
 
     init() async throws {
-        let server = try PostgresBench { $0.lockTimeout = .milliseconds(200) }
-        let bench = try Bench { _ in StorePair(store: server.store, other: server.other) }
+        let server = try PostgresFixture { $0.lockTimeout = .milliseconds(200) }
+        let fixture = try StoreFixture { _ in StorePair(store: server.store, other: server.other) }
         self.server = server
         let pooled: Value = ["pool": "db"]
-        flow = try await FlowBench(
-            on: bench,
+        flow = try await FlowFixture(
+            on: fixture,
             ["a": [:], "b": [:], "c": [:], "p": pooled, "q": pooled]
         )
     }
@@ -35,7 +35,7 @@ struct PostgresTimerBatchTests {
 
     private func set(_ seconds: [Int64], of job: ObjectRecord, payload: String = "") async throws {
         let changes = seconds.enumerated().map { index, second in
-            var setting = TimerSetting(.at(Bench.at(second)), requestToken: 1)
+            var setting = TimerSetting(.at(StoreFixture.at(second)), requestToken: 1)
             setting.data.payload = payload
             return TimerChange(.set(setting), TimerKey("\(index)"))
         }
@@ -85,7 +85,7 @@ struct PostgresTimerBatchTests {
     /// How many transactions have left the timers in `state` as they are.
     private func commits(of state: TimerState) throws -> Int64? {
         let sql = "SELECT count(DISTINCT xmin::text) FROM timer WHERE state=\(state.code)"
-        return try server.connection().run([.once(sql)], until: PostgresBench.soon)[0].first?
+        return try server.connection().run([.once(sql)], until: PostgresFixture.soon)[0].first?
             .integer(0)
     }
 
@@ -106,7 +106,7 @@ struct PostgresTimerBatchTests {
                 ["uid-c"], ["uid-a"], ["uid-b"],
             ]
         )
-        #expect(outcomes.map(\.next) == [Bench.at(3), Bench.at(7), nil])
+        #expect(outcomes.map(\.next) == [StoreFixture.at(3), StoreFixture.at(7), nil])
         #expect(try await counts(.running) == [3, 1, 2])
         #expect(try commits(of: .running) == 1)
 
@@ -150,7 +150,7 @@ struct PostgresTimerBatchTests {
     }
 
     @Test func `a pool's job does not make a batch lock another tenant`() async throws {
-        let policy = Bench.policy(.allow(limit: nil))
+        let policy = StoreFixture.policy(.allow(limit: nil))
         let edit = ObjectEdit(
             key: ObjectKey(tenant: "bank", kind: .job, name: "x"),
             expecting: .any,
@@ -173,7 +173,7 @@ struct PostgresTimerBatchTests {
         try await set([0], of: "b")
         let outcomes = try await execute(names.map { try claim($0) }).map { try $0.get() }
         #expect(outcomes.map(\.grants.count) == [3, 1, 0])
-        #expect(outcomes.map(\.next) == [Bench.start, nil, nil])
+        #expect(outcomes.map(\.next) == [StoreFixture.start, nil, nil])
     }
 
     @Test func `a job with large timers has its commits to itself`() async throws {
@@ -191,12 +191,12 @@ struct PostgresTimerBatchTests {
         let holder = try server.connection()
         try holder.execute(
             "BEGIN; SELECT FROM timer WHERE job='uid-b' FOR UPDATE",
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
         let ended = await execute(try claimed.map(ends))
         #expect(ended.map { (try? $0.get()) != nil } == [true, false, true])
         #expect(try await counts(.done) == [1, 0, 1])
-        try holder.execute("ROLLBACK", until: PostgresBench.soon)
+        try holder.execute("ROLLBACK", until: PostgresFixture.soon)
     }
 
     @Test func `a lost reply to the commit leaves every claim unknown, and repeats none`()

@@ -9,25 +9,25 @@ import Vocabulary
 /// The statement that changes locked timers by the locations of their rows.
 @Suite(.tags(.integration))
 struct PostgresTimerUpdateTests {
-    private let bench: PostgresBench
+    private let fixture: PostgresFixture
     private let job: ObjectRecord
 
     init() async throws {
-        bench = try PostgresBench()
-        job = try await bench.put()
+        fixture = try PostgresFixture()
+        job = try await fixture.put()
     }
 
     @Test func `scans neither the table nor an index, even if planned on an empty table`() throws {
-        let connection = try bench.connection()
+        let connection = try fixture.connection()
         try connection.execute(
             """
             SET enable_seqscan=off; SET plan_cache_mode=force_generic_plan;
             PREPARE update_timers AS \(StoreDelta.updateTimers)
             """,
-            until: PostgresBench.soon
+            until: PostgresFixture.soon
         )
         let explain = Step.once("EXPLAIN EXECUTE update_timers('{}', '{}', '{}', '{}')")
-        let plan = try connection.run([explain], until: PostgresBench.soon)[0].map {
+        let plan = try connection.run([explain], until: PostgresFixture.soon)[0].map {
             $0.text(0) ?? ""
         }
         let scans = plan.filter { $0.contains("Scan") && $0.contains(" on timer") }
@@ -38,11 +38,11 @@ struct PostgresTimerUpdateTests {
         let setting = TimerSetting(.after(.seconds(60)), requestToken: 1)
         let change = TimerChange(.set(setting), TimerKey("a"))
         let action = TimerOrder.Action.change([change], revision: job.revision, capacity: .max)
-        _ = try await bench.store.timers(TimerOrder(action, of: job.uid), posting: [])
-        let connection = try bench.connection()
+        _ = try await fixture.store.timers(TimerOrder(action, of: job.uid), posting: [])
+        let connection = try fixture.connection()
         func location() throws -> String? {
             let select = Step.once("SELECT ctid::text FROM timer")
-            return try connection.run([select], until: PostgresBench.soon)[0].first?.text(0)
+            return try connection.run([select], until: PostgresFixture.soon)[0].first?.text(0)
         }
         let before = try #require(try location())
         let update = Step.once(
@@ -53,7 +53,7 @@ struct PostgresTimerUpdateTests {
             ]
         )
         let error = #expect(throws: PostgresError.self) {
-            try connection.run([update], until: PostgresBench.soon)
+            try connection.run([update], until: PostgresFixture.soon)
         }
         #expect(error?.code == .divisionByZero)
         // An update would have moved the row.

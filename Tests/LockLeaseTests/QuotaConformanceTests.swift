@@ -7,68 +7,70 @@ import Vocabulary
     func `counts runs from before it, and has room again when one ends or is lost`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
+        let fixture = try StoreFixture(backEnd)
         let (session, job) = (
-            try await bench.session(), try await bench.put(policy: Bench.policy(.allow(limit: nil)))
+            try await fixture.session(),
+            try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
         )
-        try await bench.other.post([RunQuota(running: 0, starts: 0).write(for: "another")])
-        let first = try await bench.run(session, job)
-        try await bench.other.post([RunQuota(running: 1, starts: nil).write(for: "default")])
-        bench.advance(to: 120)
+        try await fixture.other.post([RunQuota(running: 0, starts: 0).write(for: "another")])
+        let first = try await fixture.run(session, job)
+        try await fixture.other.post([RunQuota(running: 1, starts: nil).write(for: "default")])
+        fixture.advance(to: 120)
         #expect(
-            try await bench.claim(session, bench.item(job, from: 60, runs: [120])) == .overQuota
+            try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .overQuota
         )
-        try await bench.finish(session, first)
-        _ = try await bench.run(session, job, from: 60, at: 120)
-        let start = try await bench.store.addManualStart(
+        try await fixture.finish(session, first)
+        _ = try await fixture.run(session, job, from: 60, at: 120)
+        let start = try await fixture.store.addManualStart(
             job.key,
-            id: bench.request(),
+            id: fixture.request(),
             author: "ann"
         )
-        let heir = try await bench.session("b")
-        #expect(try await bench.claim(heir, bench.item(job, start)) == .overQuota)
-        try await bench.expire(session)
-        _ = try await bench.store.takeOver(session, by: heir, limit: 10)
-        #expect(try await bench.claim(heir, bench.item(job, start)).grants.count == 1)
+        let heir = try await fixture.session("b")
+        #expect(try await fixture.claim(heir, fixture.item(job, start)) == .overQuota)
+        try await fixture.expire(session)
+        _ = try await fixture.store.takeOver(session, by: heir, limit: 10)
+        #expect(try await fixture.claim(heir, fixture.item(job, start)).grants.count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `of starts holds for any hour`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let (session, job) = (try await bench.session(), try await bench.put())
-        try await bench.other.post([RunQuota(running: nil, starts: 1).write(for: "default")])
-        try await bench.finish(session, try await bench.run(session, job, at: 59))
-        bench.advance(to: 3_658)
+        let fixture = try StoreFixture(backEnd)
+        let (session, job) = (try await fixture.session(), try await fixture.put())
+        try await fixture.other.post([RunQuota(running: nil, starts: 1).write(for: "default")])
+        try await fixture.finish(session, try await fixture.run(session, job, at: 59))
+        fixture.advance(to: 3_658)
         #expect(
-            try await bench.claim(session, bench.item(job, from: 59, runs: [3_658])) == .overQuota
+            try await fixture.claim(session, fixture.item(job, from: 59, runs: [3_658]))
+                == .overQuota
         )
-        #expect(try await bench.store.starts(of: "default", at: bench.clock.now) == 1)
-        _ = try await bench.run(session, job, from: 59, at: 3_660)
+        #expect(try await fixture.store.starts(of: "default", at: fixture.clock.now) == 1)
+        _ = try await fixture.run(session, job, from: 59, at: 3_660)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `is filled and not exceeded by nodes that race, or ask twice`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try Bench(backEnd)
-        let (a, b) = (try await bench.session("a"), try await bench.session("b"))
+        let fixture = try StoreFixture(backEnd)
+        let (a, b) = (try await fixture.session("a"), try await fixture.session("b"))
         var items: [ClaimItem] = []
         for number in 0..<32 {
-            items.append(bench.item(try await bench.put("j\(number)"), runs: [60]))
+            items.append(fixture.item(try await fixture.put("j\(number)"), runs: [60]))
         }
-        bench.advance(to: 60)
+        fixture.advance(to: 60)
         for round in 0..<4 {
-            try await bench.other.post([
+            try await fixture.other.post([
                 RunQuota(running: 5 * (round + 1), starts: nil).write(for: "default")
             ])
             let (ours, theirs) = (
                 Array(items[round * 8..<round * 8 + 4]), Array(items[round * 8 + 4..<round * 8 + 8])
             )
-            let id = bench.request()
-            async let rival = bench.other.claim(b, id: bench.request(), items: theirs)
-            let outcomes = try await bench.store.claim(a, id: id, items: ours)
+            let id = fixture.request()
+            async let rival = fixture.other.claim(b, id: fixture.request(), items: theirs)
+            let outcomes = try await fixture.store.claim(a, id: id, items: ours)
             #expect(try await (outcomes + rival).count { $0 == .overQuota } == 3)
-            #expect(try await bench.store.claim(a, id: id, items: ours) == outcomes)
+            #expect(try await fixture.store.claim(a, id: id, items: ours) == outcomes)
         }
     }
 }

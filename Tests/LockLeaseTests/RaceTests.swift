@@ -10,7 +10,7 @@ import Vocabulary
     func `win every instant exactly once, under growing fences`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/store.db"
-        let clock = ManualClock(at: Bench.start)
+        let clock = ManualClock(at: StoreFixture.start)
         var settings = SQLiteStoreSettings()
         settings.clock = { clock.now }
         settings.lockTimeout = .seconds(60)
@@ -43,10 +43,10 @@ import Vocabulary
     ) async throws -> [ObjectRecord] {
         let edits = (0..<count).map { index in
             ObjectEdit(
-                key: Bench.key("job-\(index)"),
+                key: StoreFixture.key("job-\(index)"),
                 expecting: .absent,
                 uid: UID("uid-\(index)"),
-                change: .put(body: [], policy: Bench.policy(.allow(limit: nil)))
+                change: .put(body: [], policy: StoreFixture.policy(.allow(limit: nil)))
             )
         }
         return try await store.commit(edits, id: RequestID("jobs"), author: "ann").records
@@ -60,7 +60,7 @@ func race(
     for jobs: [ObjectRecord],
     _ count: Int
 ) async throws -> [Grant] {
-    let session = try await store.openSession(Bench.node(name), term: .seconds(10))
+    let session = try await store.openSession(StoreFixture.node(name), term: .seconds(10))
     var grants: [Grant] = []
     var number = 0
     while !Task.isCancelled {

@@ -15,14 +15,16 @@ import Vocabulary
     func `of a job without a chain is the next attempt of its instant`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:]])
+        let flow = try await FlowFixture(backEnd, ["a": [:]])
         try await flow.end(flow.tick("a"), as: .failed)
         try await flow.end(flow.tick("a", minute: 2))
         #expect(try await flow.rerun("a").attempt == 2)
         #expect(try await flow.rerun("a").refusal == .inProgress("a"))
         let again = try await flow.take()
         #expect(
-            again.map(\.key) == [RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60), attempt: 2)]
+            again.map(\.key) == [
+                RunKey(job: UID("uid-a"), scheduledTime: StoreFixture.at(60), attempt: 2)
+            ]
         )
         try await flow.end(again)
         #expect(try await flow.rerun("a").refusal == .alreadySucceeded)
@@ -32,7 +34,7 @@ import Vocabulary
     func `that is asked again runs what follows, and not what went before`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, line)
+        var flow = try await FlowFixture(backEnd, line)
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take(), ["rows": "1"])
@@ -45,23 +47,23 @@ import Vocabulary
         try await flow.end(flow.take(), ["rows": "2"])
         let again = try await flow.take()
         #expect(again.map(\.inputs) == [["after.b.rows": "2"]])
-        #expect(again.map(\.key.scheduledTime) == [Bench.at(60)])
+        #expect(again.map(\.key.scheduledTime) == [StoreFixture.at(60)])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `that is planned changes nothing`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
-        let order = FlowOrder.rerun(.init(UID("uid-a"), Bench.at(60), .failure, by: "ann"))
-        let plan = try await flow.bench.other.applyFlowOrder(.dryRun(order), posting: [])
+        let order = FlowOrder.rerun(.init(UID("uid-a"), StoreFixture.at(60), .failure, by: "ann"))
+        let plan = try await flow.fixture.other.applyFlowOrder(.dryRun(order), posting: [])
         #expect(try await flow.due() == [])
-        #expect(try await flow.bench.other.applyFlowOrder(order, posting: []) == plan)
+        #expect(try await flow.fixture.other.applyFlowOrder(order, posting: []) == plan)
         #expect(try await flow.due() == ["a"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `starts no step whose parent has failed`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
         #expect(try await flow.rerun("b", .always).refusal == .upstreamNotMet)
         #expect(try await flow.due() == [])
@@ -71,7 +73,7 @@ import Vocabulary
     func `by hand is recorded once, and hands on only the person's results`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, line)
+        var flow = try await FlowFixture(backEnd, line)
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         let open = try await flow.take()
@@ -87,7 +89,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `that skips a step starts only what waits for any end`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "tidy": ["after": ["a": "ended"]]]
         )
@@ -101,7 +103,7 @@ import Vocabulary
     func `runs the parts that have failed, and all if it is asked again`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["shards": 3]])
+        let flow = try await FlowFixture(backEnd, ["a": ["shards": 3]])
         try await flow.tick("a")
         let parts = try await flow.take()
         try await flow.end(parts.prefix(1), as: .failed)
@@ -116,7 +118,7 @@ import Vocabulary
     @Test func `of an instant whose steps are forgotten has the results of its records`()
         async throws
     {
-        var flow = try await FlowBench(.sqlite, line)
+        var flow = try await FlowFixture(.sqlite, line)
         flow.snapshot.needsInputs = true
         for minute: Int64 in 1...103 {
             try await flow.end(flow.tick("a", minute: minute))
@@ -129,7 +131,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `goes on behind a job that was added since`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, ["a": [:], "c": ["after": "a"]])
+        var flow = try await FlowFixture(backEnd, ["a": [:], "c": ["after": "a"]])
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take())
         try await flow.put(["a": [:], "b": ["after": "a"], "c": ["after": "b"]])
@@ -142,19 +144,19 @@ import Vocabulary
     func `by a backfill leaves out an instant whose followers still run`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"))
         try await flow.take()
         for isPlan in [true, false] {
             let order = BackfillOrder(
-                job: Bench.key("a"),
-                scheduledTimes: [Bench.at(60)],
+                job: StoreFixture.key("a"),
+                scheduledTimes: [StoreFixture.at(60)],
                 isRerun: true,
                 isDryRun: isPlan
             )
-            let verdicts = try await flow.bench.other.backfill(
+            let verdicts = try await flow.fixture.other.backfill(
                 order,
-                id: flow.bench.request(),
+                id: flow.fixture.request(),
                 author: "ann"
             )
             #expect(verdicts == [.isInProgress])
@@ -162,16 +164,16 @@ import Vocabulary
     }
 
     @Test func `of an instant whose steps are forgotten runs only its failed part`() async throws {
-        let flow = try await FlowBench(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
+        let flow = try await FlowFixture(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
         for minute: Int64 in 1...102 {
             try await flow.tick("a", minute: minute)
             let parts = try await flow.take()
             try await flow.end(parts.prefix(1), as: .failed)
             try await flow.end(parts.suffix(1))
         }
-        let key = RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60))
-        #expect(try await flow.bench.store.steps(of: [key]) == [nil])
-        #expect(try await flow.bench.store.shardedStep(of: key)?.shards.failed == [1])
+        let key = RunKey(job: UID("uid-a"), scheduledTime: StoreFixture.at(60))
+        #expect(try await flow.fixture.store.steps(of: [key]) == [nil])
+        #expect(try await flow.fixture.store.shardedStep(of: key)?.shards.failed == [1])
         _ = try await flow.rerun("a")
         #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
     }
@@ -181,7 +183,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         hasBegun: Bool
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+        let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = hasBegun ? try await flow.take() : []
         _ = try await flow.rerun("a")
@@ -194,7 +196,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `that is killed lets no follower go again`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+        let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = try await flow.take()
         _ = try await flow.rerun("a")

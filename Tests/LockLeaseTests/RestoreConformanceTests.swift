@@ -6,16 +6,21 @@ import Vocabulary
 @Suite struct `A store that is given a backup` {
     let mark = BackupIdentity(
         id: "b1",
-        createdAt: Bench.at(130),
+        createdAt: StoreFixture.at(130),
         revision: Revision(epoch: 3, sequence: 7)
     )
-    let skip = SkipRange(from: Bench.start, through: Bench.at(30), count: 2, reason: .paused)
+    let skip = SkipRange(
+        from: StoreFixture.start,
+        through: StoreFixture.at(30),
+        count: 2,
+        reason: .paused
+    )
     let job: ObjectRecord
     /// An open one, and an older one that was killed.
     let runs: [RunRecord]
 
     init() async throws {
-        let old = try Bench(.model)
+        let old = try StoreFixture(.model)
         let session = try await old.session()
         _ = try await old.put()
         job = try await old.put(body: "[]")
@@ -30,97 +35,106 @@ import Vocabulary
         [.claimed(runs[0]), .ended(runs[1]), .skipped(job.uid, job.key, skip)]
     }
 
-    private func bench(_ backEnd: BackEnd, at seconds: Int64 = 600) throws -> Bench {
-        let bench = try Bench(backEnd)
-        bench.advance(to: seconds)
-        return bench
+    private func fixture(_ backEnd: BackEnd, at seconds: Int64 = 600) throws -> StoreFixture {
+        let fixture = try StoreFixture(backEnd)
+        fixture.advance(to: seconds)
+        return fixture
     }
 
     @discardableResult
-    private func restore(_ record: ObjectRecord, into bench: Bench) async throws -> ObjectRecord {
-        let edit = SavedObject(record, cursor: Bench.at(120))
-            .edit(from: mark, policy: Bench.policy(nodeLoss: .retry(limit: 3)))
-        return try await bench.store.commit([edit], id: bench.request(), author: "li").records[0]
+    private func restore(
+        _ record: ObjectRecord,
+        into fixture: StoreFixture
+    ) async throws -> ObjectRecord {
+        let edit = SavedObject(record, cursor: StoreFixture.at(120))
+            .edit(from: mark, policy: StoreFixture.policy(nodeLoss: .retry(limit: 3)))
+        return try await fixture.store.commit([edit], id: fixture.request(), author: "li").records[
+            0
+        ]
     }
 
     @Test(arguments: BackEnd.allCases)
     func `has the job as it was, and skips what was due since`(_ backEnd: BackEnd) async throws {
-        let bench = try bench(backEnd)
-        let restored = try await restore(job, into: bench)
+        let fixture = try fixture(backEnd)
+        let restored = try await restore(job, into: fixture)
         var same = job
         same.revision = restored.revision
-        #expect(try await bench.other.object(job.key) == same)
+        #expect(try await fixture.other.object(job.key) == same)
         let unknown = SkipRange(
-            from: Bench.at(120),
-            through: Bench.at(600),
+            from: StoreFixture.at(120),
+            through: StoreFixture.at(600),
             count: 0,
             reason: .history
         )
-        #expect(try await bench.skips(job) == [unknown])
-        let late = bench.item(restored, from: 120, runs: [180])
-        #expect(try await bench.claim(bench.session(), late) == .taken(cursor: Bench.at(600)))
+        #expect(try await fixture.skips(job) == [unknown])
+        let late = fixture.item(restored, from: 120, runs: [180])
+        #expect(
+            try await fixture.claim(fixture.session(), late) == .taken(cursor: StoreFixture.at(600))
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
     func `opens no instant again when its clock is behind`(_ backEnd: BackEnd) async throws {
-        let bench = try bench(backEnd, at: 10)
-        try await restore(job, into: bench)
-        #expect(try await bench.store.cursors(of: [job.uid]) == [job.uid: mark.createdAt])
+        let fixture = try fixture(backEnd, at: 10)
+        try await restore(job, into: fixture)
+        #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: mark.createdAt])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `keeps ended runs and loses open ones, however often they come`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try bench(backEnd)
-        let head = try await bench.store.eventHead()
+        let fixture = try fixture(backEnd)
+        let head = try await fixture.store.eventHead()
         // A run by hand may have the key of a scheduled one.
         var twin = runs[1]
         twin.id = RunID("a-twin")
         twin.kill = nil
-        try await bench.store.restore(past: past + [.ended(twin)])
-        try await restore(job, into: bench)
-        bench.advance(to: 700)
-        try await bench.other.restore(past: past)
+        try await fixture.store.restore(past: past + [.ended(twin)])
+        try await restore(job, into: fixture)
+        fixture.advance(to: 700)
+        try await fixture.other.restore(past: past)
         var filter = RunFilter()
         filter.job = job.uid
-        let found = try await bench.store.runs(filter)
+        let found = try await fixture.store.runs(filter)
         #expect(Array(found.dropFirst()) == [runs[1], twin])
-        #expect(found.first?.state == .lost && found.first?.finishedAt == Bench.at(600))
-        #expect(try await bench.skips(job).first == skip)
-        #expect(try await bench.store.cursors(of: [job.uid]) == [job.uid: Bench.at(600)])
-        #expect(try await bench.due().isEmpty)
-        #expect(try await bench.store.events(after: head, limit: 10) == [])
+        #expect(found.first?.state == .lost && found.first?.finishedAt == StoreFixture.at(600))
+        #expect(try await fixture.skips(job).first == skip)
+        #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: StoreFixture.at(600)])
+        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.store.events(after: head, limit: 10) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `refuses a job for the second time`(_ backEnd: BackEnd) async throws {
-        let bench = try bench(backEnd)
-        let first = try await restore(job, into: bench)
+        let fixture = try fixture(backEnd)
+        let first = try await restore(job, into: fixture)
         let conflict = EditConflict(key: job.key, expected: .absent, current: first)
-        await #expect(throws: StoreError.conflict(conflict)) { try await restore(job, into: bench) }
+        await #expect(throws: StoreError.conflict(conflict)) {
+            try await restore(job, into: fixture)
+        }
     }
 
     @Test(arguments: BackEnd.allCases)
     func `keeps many runs without a job for as long as those of a deleted one`(
         _ backEnd: BackEnd
     ) async throws {
-        let bench = try bench(backEnd)
+        let fixture = try fixture(backEnd)
         let many = (0..<150).map { number in
             var run = runs[1]
             run.id = RunID("many-\(number)")
-            run.key = RunKey(job: UID("job-\(number)"), scheduledTime: Bench.at(60))
+            run.key = RunKey(job: UID("job-\(number)"), scheduledTime: StoreFixture.at(60))
             return RunEvent.ended(run)
         }
-        try await bench.store.restore(past: many)
-        #expect(try await bench.store.cursors(of: [UID("job-1")]).isEmpty)
+        try await fixture.store.restore(past: many)
+        #expect(try await fixture.store.cursors(of: [UID("job-1")]).isEmpty)
         var filter = RunFilter()
         filter.limit = 1_000
-        _ = try await bench.store.prune(StoreRetention())
-        #expect(try await bench.store.runs(filter).count == 150)
-        bench.advance(to: 8 * 86_400)
-        _ = try await bench.store.prune(StoreRetention())
-        #expect(try await bench.store.runs(filter).isEmpty)
+        _ = try await fixture.store.prune(StoreRetention())
+        #expect(try await fixture.store.runs(filter).count == 150)
+        fixture.advance(to: 8 * 86_400)
+        _ = try await fixture.store.prune(StoreRetention())
+        #expect(try await fixture.store.runs(filter).isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -129,11 +143,16 @@ import Vocabulary
     ) async throws {
         var fences: [Int64] = []
         for seconds in [Int64(600), 6_000] {
-            let bench = try bench(backEnd, at: seconds)
-            let identity = try await bench.store.acceptHistory(beyond: mark.lastEpoch)
+            let fixture = try fixture(backEnd, at: seconds)
+            let identity = try await fixture.store.acceptHistory(beyond: mark.lastEpoch)
             #expect(identity.head.revision.epoch == 13)
-            let job = try await restore(job, into: bench)
-            let grant = try await bench.run(bench.session(), job, from: seconds, at: seconds + 60)
+            let job = try await restore(job, into: fixture)
+            let grant = try await fixture.run(
+                fixture.session(),
+                job,
+                from: seconds,
+                at: seconds + 60
+            )
             fences.append(grant.fence.rawValue)
         }
         #expect(fences[0] > 13_000_000_000_000 && fences[1] > fences[0] + 1_000_000)

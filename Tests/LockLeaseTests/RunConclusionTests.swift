@@ -55,7 +55,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases, [false, true])
     func `is the same for every run`(_ backEnd: BackEnd, isLate: Bool) async throws {
         let names = Self.rows.indices.map { "job-\($0)" }
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             Dictionary(uniqueKeysWithValues: zip(names, Self.rows.map(\.spec)))
         )
@@ -63,11 +63,11 @@ import Vocabulary
         for (name, row) in zip(names, Self.rows) {
             ends += try await flow.tick(name).map { completion(row, of: $0) }
         }
-        if isLate { try await flow.bench.store.closeSession(flow.session) }
+        if isLate { try await flow.fixture.store.closeSession(flow.session) }
         // Twice, as after an answer that was lost.
-        for _ in 1...2 { _ = try await flow.bench.store.finish(flow.session, completions: ends) }
+        for _ in 1...2 { _ = try await flow.fixture.store.finish(flow.session, completions: ends) }
         let due = try await flow.due()
-        let failing = try await flow.bench.other.lastFailures(in: "default").map(\.name.name)
+        let failing = try await flow.fixture.other.lastFailures(in: "default").map(\.name.name)
         for (name, row) in zip(names, Self.rows) {
             let state = row.recorded ?? row.report
             #expect(try await flow.runs(name).map(\.state) == [state], "\(row.testDescription)")
@@ -78,8 +78,8 @@ import Vocabulary
             )
         }
         let events =
-            try await flow.bench.other.events(
-                after: EventPosition(epoch: flow.bench.other.eventHead().epoch, commit: 0),
+            try await flow.fixture.other.events(
+                after: EventPosition(epoch: flow.fixture.other.eventHead().epoch, commit: 0),
                 limit: 100
             ) ?? []
         let totals = events.flatMap(\.events).reduce(into: RunTotals(nil)) { $0.add($1) }
@@ -88,7 +88,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases, [false, true])
     func `is the same for every timer`(_ backEnd: BackEnd, isLate: Bool) async throws {
-        var timers = try await TimerBench(backEnd)
+        var timers = try await TimerFixture(backEnd)
         for (index, row) in Self.rows.enumerated() {
             let key = "k\(index)"
             try await timers.edit(row.spec)
@@ -117,7 +117,10 @@ import Vocabulary
         _ backEnd: BackEnd,
         isTooLate: Bool
     ) async throws {
-        var flow = try await FlowBench(backEnd, ["a": ["misfire": "skip"], "begun": Self.repeats])
+        var flow = try await FlowFixture(
+            backEnd,
+            ["a": ["misfire": "skip"], "begun": Self.repeats]
+        )
         let spec = modified(JobSpec(task: .shell(ShellTask(command: "true")))) {
             $0.misfire = .skip
         }
@@ -125,23 +128,23 @@ import Vocabulary
         try await flow.end(flow.tick("a"), as: .returned)
         try await flow.end(flow.take(), as: .returned)
         try await flow.end(flow.tick("begun"), as: .lost)
-        flow.bench.advance(to: isTooLate ? 120 : 119)
+        flow.fixture.advance(to: isTooLate ? 120 : 119)
         #expect(try await flow.take("begun").count == 1)
         #expect(try await flow.take("a").count == (isTooLate ? 0 : 1))
         #expect(try await flow.skips("a") == (isTooLate ? [.misfire] : []))
         #expect(try await flow.due() == [])
         try await flow.backfill("a", [60])
-        #expect(try await flow.bench.due().map(\.cause.isBackfill) == (isTooLate ? [true] : []))
+        #expect(try await flow.fixture.due().map(\.cause.isBackfill) == (isTooLate ? [true] : []))
     }
 
     @Test(arguments: BackEnd.allCases)
     func `is a skip at once under store_loss: skip`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["store_loss": "skip"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["store_loss": "skip"]])
         let row = Row(report: .returned, spec: [:], isRepeated: false)
         let ends = try await flow.tick("a").map { grant in
             modified(completion(row, of: grant)) { $0.isSkippedIfUnstarted = true }
         }
-        _ = try await flow.bench.store.finish(flow.session, completions: ends)
+        _ = try await flow.fixture.store.finish(flow.session, completions: ends)
         #expect(try await flow.skips("a") == [.store])
         #expect(try await flow.due() == [])
     }
@@ -150,11 +153,11 @@ import Vocabulary
     func `is a late success also after its repetition was cancelled`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": Self.repeats])
+        let flow = try await FlowFixture(backEnd, ["a": Self.repeats])
         let grants = try await flow.tick("a")
-        try await flow.bench.store.closeSession(flow.session)
-        let waiting = try #require(try await flow.bench.due().first)
-        _ = try await flow.bench.store.cancel(waiting.id, of: waiting.key.job, by: "ann")
+        try await flow.fixture.store.closeSession(flow.session)
+        let waiting = try #require(try await flow.fixture.due().first)
+        _ = try await flow.fixture.store.cancel(waiting.id, of: waiting.key.job, by: "ann")
         #expect(try await flow.runs("a").first?.reason.hasSuffix("cancelled by ann") == true)
         try await flow.end(grants)
         #expect(try await flow.runs("a").map(\.state) == [.succeeded])

@@ -31,24 +31,24 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
-        let (bench, job) = try await past(
+        let (fixture, job) = try await past(
             of: 2 * RunPruneSchedule.pageSize + 100,
             keeping: 600,
             in: backEnd
         )
-        _ = try await bench.store.prune(StoreRetention())
-        #expect(try await seconds(of: job, in: bench) == Array((501...1_100).reversed()))
+        _ = try await fixture.store.prune(StoreRetention())
+        #expect(try await seconds(of: job, in: fixture) == Array((501...1_100).reversed()))
     }
 
     @Test func `other calls get on while a long past is trimmed`() async throws {
-        let (bench, job) = try await past(
+        let (fixture, job) = try await past(
             of: 12 * RunPruneSchedule.pageSize,
             keeping: 1,
             in: .sqlite
         )
-        async let pruned = bench.store.prune(StoreRetention())
+        async let pruned = fixture.store.prune(StoreRetention())
         var counts: Set<Int> = []
-        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: bench).count) }
+        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: fixture).count) }
         #expect(try await pruned == 12 * RunPruneSchedule.pageSize - 1)
         #expect(counts.count > 2, "it was seen only before and after")
     }
@@ -70,13 +70,13 @@ import Vocabulary
         of count: Int,
         keeping keep: Int,
         in backEnd: BackEnd
-    ) async throws -> (Bench, UID) {
-        let bench = try Bench(backEnd)
-        let job = try await bench.put(policy: Bench.policy(keep: keep))
+    ) async throws -> (StoreFixture, UID) {
+        let fixture = try StoreFixture(backEnd)
+        let job = try await fixture.put(policy: StoreFixture.policy(keep: keep))
         let runs = (1...count).map { second in
             var run = RunRecord(
-                id: RunID(bench.fresh("run-")),
-                key: RunKey(job: job.uid, scheduledTime: Bench.at(Int64(second))),
+                id: RunID(fixture.fresh("run-")),
+                key: RunKey(job: job.uid, scheduledTime: StoreFixture.at(Int64(second))),
                 name: job.key,
                 cause: .schedule,
                 fence: FencingToken(Int64(second)),
@@ -84,20 +84,20 @@ import Vocabulary
                 node: NodeName("a"),
                 session: SessionID(1),
                 state: .succeeded,
-                claimedAt: Bench.start
+                claimedAt: StoreFixture.start
             )
-            run.finishedAt = Bench.start
+            run.finishedAt = StoreFixture.start
             return RunEvent.ended(run)
         }
-        try await bench.store.restore(past: runs)
-        return (bench, job.uid)
+        try await fixture.store.restore(past: runs)
+        return (fixture, job.uid)
     }
 
-    private func seconds(of job: UID, in bench: Bench) async throws -> [Int] {
+    private func seconds(of job: UID, in fixture: StoreFixture) async throws -> [Int] {
         var filter = RunFilter()
         (filter.job, filter.limit) = (job, 10_000)
-        return try await bench.store.runs(filter).map {
-            Int($0.key.scheduledTime.unixSeconds - Bench.start.unixSeconds)
+        return try await fixture.store.runs(filter).map {
+            Int($0.key.scheduledTime.unixSeconds - StoreFixture.start.unixSeconds)
         }
     }
 

@@ -17,19 +17,19 @@ import Vocabulary
     }
 
     @Test func `keeps everything over a restart`() async throws {
-        let bench = try Bench(.sqlite)
+        let fixture = try StoreFixture(.sqlite)
         let first = try SQLiteLeaseStore(path: path)
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [1, 2], policy: Bench.policy())
+            change: .put(body: [1, 2], policy: StoreFixture.policy())
         )
-        let batch = try await first.commit([edit], id: bench.request(), author: "ann")
+        let batch = try await first.commit([edit], id: fixture.request(), author: "ann")
         let identity = try await first.identify()
         await first.shutDown()
         let second = try SQLiteLeaseStore(path: path)
-        #expect(try await second.object(Bench.key("job")) == batch.records[0])
+        #expect(try await second.object(StoreFixture.key("job")) == batch.records[0])
         #expect(try await second.identify().id == identity.id)
         #expect(try await second.identify().writes == identity.writes)
         await #expect(throws: StoreError.unavailable("this store has been shut down")) {
@@ -38,28 +38,31 @@ import Vocabulary
     }
 
     @Test func `counts a renewal and a claim as one write each`() async throws {
-        let bench = try Bench(.sqlite)
-        let (job, session) = (try await bench.put(), try await bench.session())
-        let before = try await bench.store.identify().writes
-        #expect(try await bench.store.renew(session).writes == before + 1)
-        _ = try await bench.run(session, job)
-        #expect(try await bench.store.identify().writes == before + 2)
-        #expect(try await bench.store.renew(session).writes == before + 3)
+        let fixture = try StoreFixture(.sqlite)
+        let (job, session) = (try await fixture.put(), try await fixture.session())
+        let before = try await fixture.store.identify().writes
+        #expect(try await fixture.store.renew(session).writes == before + 1)
+        _ = try await fixture.run(session, job)
+        #expect(try await fixture.store.identify().writes == before + 2)
+        #expect(try await fixture.store.renew(session).writes == before + 3)
     }
 
     @Test func `counts the beats of sessions that are pruned, too`() async throws {
-        let bench = try Bench(.sqlite)
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        for _ in 0..<50 { _ = try await bench.store.renew(session) }
-        try await bench.store.closeSession(session)
-        let before = try await bench.store.identify().writes
-        bench.clock.advance(by: .seconds(2 * 3_600))
-        #expect(try await bench.store.prune(StoreRetention()) == 1)
-        #expect(try await bench.store.identify().writes > before)
+        let fixture = try StoreFixture(.sqlite)
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        for _ in 0..<50 { _ = try await fixture.store.renew(session) }
+        try await fixture.store.closeSession(session)
+        let before = try await fixture.store.identify().writes
+        fixture.clock.advance(by: .seconds(2 * 3_600))
+        #expect(try await fixture.store.prune(StoreRetention()) == 1)
+        #expect(try await fixture.store.identify().writes > before)
     }
 
     @Test func `remembers requests for as long as it must, and not much longer`() async throws {
-        let clock = ManualClock(at: Bench.at(0))
+        let clock = ManualClock(at: StoreFixture.at(0))
         var settings = SQLiteStoreSettings()
         settings.clock = { clock.now }
         settings.requestRetention = .seconds(160)
@@ -69,10 +72,10 @@ import Vocabulary
         for round in 1...1_000 {
             clock.advance(by: .seconds(1))
             let edit = ObjectEdit(
-                key: Bench.key("job"),
+                key: StoreFixture.key("job"),
                 expecting: .any,
                 uid: UID("uid"),
-                change: .put(body: [], policy: Bench.policy())
+                change: .put(body: [], policy: StoreFixture.policy())
             )
             _ = try await store.commit([edit], id: RequestID("\(round)"), author: "ann")
             let kept = try count()[0]
@@ -208,7 +211,7 @@ import Vocabulary
         var settings = SQLiteStoreSettings()
         settings.pageLimit = 80
         let store = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let error = await #expect(throws: StoreError.self) {
             try await fill(store, objects: 1_000)
         }
@@ -229,7 +232,7 @@ import Vocabulary
         var settings = SQLiteStoreSettings()
         settings.lockTimeout = .milliseconds(30)
         let store = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let holder = try FileLock(path: path + ".wlock")
         #expect(try holder.tryLock())
         let why = "store locked by pid \(ProcessInfo.processInfo.processIdentifier)"
@@ -263,7 +266,7 @@ import Vocabulary
         var settings = SQLiteStoreSettings()
         settings.bootID = "boot-1"
         let before = try SQLiteLeaseStore(path: path, settings: settings)
-        _ = try await before.openSession(Bench.node("a"), term: .seconds(10))
+        _ = try await before.openSession(StoreFixture.node("a"), term: .seconds(10))
         settings.bootID = "boot-2"
         let after = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await after.sessions().map(\.isGone) == [true])
@@ -276,7 +279,7 @@ import Vocabulary
         var settings = SQLiteStoreSettings()
         settings.bootID = "boot-1"
         let dying = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await dying.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await dying.openSession(StoreFixture.node("a"), term: .seconds(10))
         let term = HoldDeadline(
             ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
         )

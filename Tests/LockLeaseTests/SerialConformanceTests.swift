@@ -12,7 +12,7 @@ import Vocabulary
     }
 
     /// Ends all runs in turn; answers each as its job and the seconds of its instant.
-    private func drain(_ flow: FlowBench) async throws -> [String] {
+    private func drain(_ flow: FlowFixture) async throws -> [String] {
         var order: [String] = []
         while case let grants = try await flow.take(), !grants.isEmpty {
             order += grants.map(flow.label)
@@ -22,7 +22,7 @@ import Vocabulary
     }
 
     /// The runs of `a` that begin together, each time that the chain of `a` and `b` is empty.
-    private func waves(_ flow: FlowBench) async throws -> [[String]] {
+    private func waves(_ flow: FlowFixture) async throws -> [[String]] {
         var waves: [[String]] = []
         while case var wave = try await flow.take("a"), !wave.isEmpty {
             while case let more = try await flow.take("a"), !more.isEmpty { wave += more }
@@ -37,7 +37,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is how a chain is backfilled`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
         #expect(
             try await drain(flow) == ["a -120", "b -120", "c -120", "a -60", "b -60", "c -60"]
@@ -46,7 +46,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is not how a parallel backfill goes`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60], isParallel: true)
         #expect(try await (flow.take() + flow.take()).map(flow.label) == ["a -120", "a -60"])
     }
@@ -55,9 +55,9 @@ import Vocabulary
     func `holds for a backfill that a parallel one is ordered around`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
         try await flow.backfill("a", [-180, -120])
-        flow.bench.advance(to: 1)
+        flow.fixture.advance(to: 1)
         try await flow.backfill("a", [-300, -240, -180, -120, -60], isParallel: true)
         let waves = try await waves(flow)
         #expect(waves == [["a -180"], ["a -120", "a -300", "a -240", "a -60"]])
@@ -67,9 +67,9 @@ import Vocabulary
     func `does not spread to a parallel backfill from one that is ordered around or amid it`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
         try await flow.backfill("a", [-300, -240, -120], isParallel: true)
-        flow.bench.advance(to: 1)
+        flow.fixture.advance(to: 1)
         try await flow.backfill("a", [-360, -300, -240, -180, -120, -60])
         let waves = try await waves(flow)
         #expect(waves == [["a -300", "a -240", "a -120"], ["a -360"], ["a -180"], ["a -60"]])
@@ -79,10 +79,10 @@ import Vocabulary
     func `does not hold for two parallel backfills of which one fills the other's many gaps`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
         let even = [Int64](stride(from: -7_200, to: 0, by: 120))
         try await flow.backfill("a", even, isParallel: true)
-        flow.bench.advance(to: 1)
+        flow.fixture.advance(to: 1)
         try await flow.backfill("a", even.map { $0 + 60 }, isParallel: true)
         let begun = try await flow.take() + flow.take()
         #expect(begun.map(flow.label) == ["a -7200", "a -7080"])
@@ -92,7 +92,7 @@ import Vocabulary
     func `gets a backfill through a chain that its schedule never leaves idle`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         let underWay = try await flow.tick("a")
         try await flow.backfill("a", [-120, -60])
         #expect(try await flow.tick("a", minute: 2).count == 1)
@@ -106,7 +106,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `gets a backfill into a chain with a long backlog`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-60])
         // More than one transaction of etcd has operations.
         for minute in Int64(1)...140 { try await flow.end(flow.tick("a", minute: minute)) }
@@ -117,14 +117,14 @@ import Vocabulary
     func `keeps a backfill out of a serial chain that a later instant has taken`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, serial)
+        let flow = try await FlowFixture(backEnd, serial)
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
         let granted = try await flow.tick("a")
-        let regular = try await flow.bench.store.pendingStarts(of: job.uid).filter {
+        let regular = try await flow.fixture.store.pendingStarts(of: job.uid).filter {
             $0.cause == .schedule
         }
-        try await flow.end(granted + flow.claim(regular.map { flow.bench.item(job, $0) }))
+        try await flow.end(granted + flow.claim(regular.map { flow.fixture.item(job, $0) }))
         #expect(try await drain(flow) == ["b 60", "c 60", "a -60", "b -60", "c -60"])
     }
 
@@ -132,33 +132,39 @@ import Vocabulary
     func `has the repair of a backfilled instant wait for the backfill, and not for the schedule`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.take())
         try await flow.end(flow.take(), as: .failed)
         try await flow.end(flow.take())
         #expect(try await flow.tick("a").count == 1)
-        let repair = FlowOrder.rerun(.init(UID("uid-b"), Bench.at(-120), .failure, by: "ann"))
-        let refused = try await flow.bench.other.applyFlowOrder(repair, posting: [])
-        #expect(refused.refusal == .chainBusy(Bench.at(-60)))
+        let repair = FlowOrder.rerun(
+            .init(UID("uid-b"), StoreFixture.at(-120), .failure, by: "ann")
+        )
+        let refused = try await flow.fixture.other.applyFlowOrder(repair, posting: [])
+        #expect(refused.refusal == .chainBusy(StoreFixture.at(-60)))
         #expect(try await drain(flow) == ["b -60"])
-        #expect(try await flow.bench.other.applyFlowOrder(repair, posting: []).jobs == ["b"])
+        #expect(try await flow.fixture.other.applyFlowOrder(repair, posting: []).jobs == ["b"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `holds between two backfills, if the later one gets in first`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
         try await flow.end(flow.tick("a"), as: .failed)
-        let again = BackfillOrder(job: job.key, scheduledTimes: [Bench.at(60)], isRerun: true)
-        _ = try await flow.bench.store.backfill(again, id: flow.bench.request(), author: "ann")
-        let later = try await flow.bench.store.pendingStarts(of: job.uid).filter {
-            $0.key.scheduledTime == Bench.at(60)
+        let again = BackfillOrder(
+            job: job.key,
+            scheduledTimes: [StoreFixture.at(60)],
+            isRerun: true
+        )
+        _ = try await flow.fixture.store.backfill(again, id: flow.fixture.request(), author: "ann")
+        let later = try await flow.fixture.store.pendingStarts(of: job.uid).filter {
+            $0.key.scheduledTime == StoreFixture.at(60)
         }
-        try await flow.end(flow.claim(later.map { flow.bench.item(job, $0) }))
+        try await flow.end(flow.claim(later.map { flow.fixture.item(job, $0) }))
         #expect(try await drain(flow) == ["b 60", "c 60", "a -60", "b -60", "c -60"])
     }
 
@@ -166,7 +172,7 @@ import Vocabulary
     func `waits for a further attempt, and goes on after a failure`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.take())
         for _ in 1...2 {
@@ -181,7 +187,7 @@ import Vocabulary
     func `holds the schedule's next instant where the first job asks for it`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, serial)
+        let flow = try await FlowFixture(backEnd, serial)
         try await flow.end(flow.tick("a") + flow.take())
         #expect(try await flow.tick("a", minute: 2) == [])
         #expect(try await drain(flow) == ["b 60", "c 60", "a 120", "b 120", "c 120"])
@@ -191,57 +197,57 @@ import Vocabulary
     func `refuses a repair in mid-chain while another instant is under way`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, serial)
+        let flow = try await FlowFixture(backEnd, serial)
         try await flow.end(flow.tick("a") + flow.take())
         try await flow.end(flow.take())
         try await flow.end(flow.take(), as: .failed)
         let next = try await flow.tick("a", minute: 2) + flow.take()
-        #expect(try await flow.rerun("c").refusal == .chainBusy(Bench.at(120)))
+        #expect(try await flow.rerun("c").refusal == .chainBusy(StoreFixture.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
-        #expect(try await flow.rerun("c").refusal == .overtaken(Bench.at(120)))
+        #expect(try await flow.rerun("c").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
         let forced = try await flow.rerun("c", .always)
-        #expect(forced.jobs == ["c"] && forced.caveats == [.overtaken(Bench.at(120))])
+        #expect(forced.jobs == ["c"] && forced.caveats == [.overtaken(StoreFixture.at(120))])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `lets no mark send a later job to another instant's data`(_ backEnd: BackEnd) async throws
     {
-        let flow = try await FlowBench(backEnd, serial)
+        let flow = try await FlowFixture(backEnd, serial)
         try await flow.end(flow.tick("a") + flow.take())
         for _ in 1...2 { try await flow.end(flow.take(), as: .failed) }
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         _ = try await drain(flow)
-        #expect(try await flow.mark("b").refusal == .overtaken(Bench.at(120)))
+        #expect(try await flow.mark("b").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.due() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `lets no mark of its first job do so either`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["serial": true], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": ["serial": true], "b": ["after": "a"]])
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         try await flow.end(flow.take())
-        #expect(try await flow.mark("a").refusal == .overtaken(Bench.at(120)))
+        #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.rerun("a").jobs == ["a"])
         // A retry that is taken back has brought no data.
-        let start = try #require(try await flow.bench.due().first)
-        _ = try await flow.bench.store.cancel(start.id, of: start.key.job, by: "ann")
-        #expect(try await flow.mark("a").refusal == .overtaken(Bench.at(120)))
+        let start = try #require(try await flow.fixture.due().first)
+        _ = try await flow.fixture.store.cancel(start.id, of: start.key.job, by: "ann")
+        #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
     }
 
     @Test(arguments: BackEnd.allCases)
     func `keeps the retry of a first job's part out of another instant`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": ["serial": true, "shards": 1], "b": ["after": "a"]]
         )
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
-        #expect(try await flow.rerun("a").refusal == .chainBusy(Bench.at(120)))
+        #expect(try await flow.rerun("a").refusal == .chainBusy(StoreFixture.at(120)))
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
     }
 
@@ -249,7 +255,7 @@ import Vocabulary
     func `mixes no part of a first job with those of a later instant`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": ["serial": true, "shards": 2], "b": ["after": "a"]]
         )
@@ -259,7 +265,7 @@ import Vocabulary
         try await flow.tick("a", minute: 2)
         try await flow.end(flow.take() + flow.take())
         try await flow.end(flow.take())
-        #expect(try await flow.rerun("a").refusal == .overtaken(Bench.at(120)))
+        #expect(try await flow.rerun("a").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
         #expect(try await flow.rerun("a", .always).jobs == ["a"])
     }
@@ -267,24 +273,24 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `has the retry of a backfilled instant wait for its turn`(_ backEnd: BackEnd) async throws
     {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.take(), as: .failed)
         try await flow.end(flow.take())
-        let order = FlowOrder.Rerun(UID("uid-a"), Bench.at(-120), .failure, by: "ann")
-        _ = try await flow.bench.other.applyFlowOrder(.rerun(order), posting: [])
+        let order = FlowOrder.Rerun(UID("uid-a"), StoreFixture.at(-120), .failure, by: "ann")
+        _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         #expect(try await drain(flow) == ["b -60", "c -60", "a -120", "b -120", "c -120"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `hides no other start behind a backfill that waits`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "b": ["after": "a"]])
+        let flow = try await FlowFixture(backEnd, ["a": [:], "b": ["after": "a"]])
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.take())
         try await flow.take("b")
-        let start = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        let start = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "ann"
         )
         #expect(try await flow.take().map(\.key) == [start.key])
@@ -292,16 +298,16 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `holds when two claims race`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
-        let rival = try await flow.bench.session("n2")
+        let flow = try await FlowFixture(backEnd, line)
+        let rival = try await flow.fixture.session("n2")
         try await flow.backfill("a", [-120, -60])
         let job = try #require(flow.jobs["a"])
-        let starts = try await flow.bench.store.pendingStarts(of: job.uid)
-        let items = starts.map { flow.bench.item(job, $0) }
+        let starts = try await flow.fixture.store.pendingStarts(of: job.uid)
+        let items = starts.map { flow.fixture.item(job, $0) }
         try #require(items.count == 2)
-        let (one, other) = (flow.bench.request(), flow.bench.request())
-        async let first = flow.bench.store.claim(flow.session, id: one, items: [items[0]])
-        async let second = flow.bench.other.claim(rival, id: other, items: [items[1]])
+        let (one, other) = (flow.fixture.request(), flow.fixture.request())
+        async let first = flow.fixture.store.claim(flow.session, id: one, items: [items[0]])
+        async let second = flow.fixture.other.claim(rival, id: other, items: [items[1]])
         #expect(try await (first + second).flatMap(\.grants).count == 1)
     }
 
@@ -309,15 +315,16 @@ import Vocabulary
     func `lets a backfill be listed, and what has not begun be taken back`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-180, -120])
         try await flow.backfill("a", [-60])
-        let record = try #require(try await flow.bench.other.backfills(in: "default").first)
+        let record = try #require(try await flow.fixture.other.backfills(in: "default").first)
         #expect(
-            record.starts.map(\.scheduledTime) == [-180, -120, -60].map(Bench.at) && record.isSerial
+            record.starts.map(\.scheduledTime) == [-180, -120, -60].map(StoreFixture.at)
+                && record.isSerial
         )
         try await flow.end(flow.take())
-        let outcome = try await flow.bench.other.applyFlowOrder(
+        let outcome = try await flow.fixture.other.applyFlowOrder(
             .cancelStarts(record.starts),
             posting: []
         )
@@ -334,9 +341,11 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `holds for each instant of a backfill`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, pay)
+        var flow = try await FlowFixture(backEnd, pay)
         let instants: [Int64] = [-180, -120, -60]
-        for due in instants.map(Bench.at) { flow.snapshot.lastDue[due] = [UID("uid-a"): due] }
+        for due in instants.map(StoreFixture.at) {
+            flow.snapshot.lastDue[due] = [UID("uid-a"): due]
+        }
         try await flow.backfill("a", instants)
         for state in [RunState.failed, .succeeded, .failed] {
             try await flow.end(flow.take(), as: state)
@@ -349,15 +358,15 @@ import Vocabulary
             if !grants.isEmpty { try await flow.end(grants) }
         }
         #expect(paid == ["pay -120"])
-        #expect(try await flow.bench.store.pendingStarts(of: UID("uid-pay")) == [])
+        #expect(try await flow.fixture.store.pendingStarts(of: UID("uid-pay")) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `of a backfill waits for the backfill of the job before it`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, pay)
-        flow.snapshot.lastDue[Bench.at(-60)] = [UID("uid-a"): Bench.at(-60)]
+        var flow = try await FlowFixture(backEnd, pay)
+        flow.snapshot.lastDue[StoreFixture.at(-60)] = [UID("uid-a"): StoreFixture.at(-60)]
         for name in ["a", "pay"] { try await flow.backfill(name, [-60]) }
         #expect(try await flow.take("pay") == [])
         try await flow.end(flow.take("a"))
@@ -370,9 +379,9 @@ import Vocabulary
     ) async throws {
         let task: Value = ["command": "true", "environment": ["BATCH": "{{after.a.batch}}"]]
         let spec = try #require(pay["pay"]).with(["shards": 2, "shell": task])
-        var flow = try await FlowBench(backEnd, ["a": [:], "pay": spec])
+        var flow = try await FlowFixture(backEnd, ["a": [:], "pay": spec])
         flow.snapshot.needsInputs = true
-        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.end(flow.tick("a"), ["batch": "old"])
         let parts = try await flow.tick("pay") + flow.take() + flow.take()
         try await flow.end(parts.prefix(1))
@@ -385,8 +394,8 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `that no longer holds refuses a retry`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, pay)
-        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        var flow = try await FlowFixture(backEnd, pay)
+        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.tick("pay") + flow.take(), as: .failed)
         _ = try await flow.rerun("a", .always)
@@ -398,9 +407,11 @@ import Vocabulary
 
     @Test(arguments: [true, false])
     func `that cannot be checked any more is named by a retry`(isRecent: Bool) async throws {
-        var flow = try await FlowBench(.sqlite, pay)
+        var flow = try await FlowFixture(.sqlite, pay)
         for minute: Int64 in isRecent ? 1...1 : 1...103 {
-            flow.snapshot.lastDue = [Bench.at(60 * minute): [UID("uid-a"): Bench.at(60 * minute)]]
+            flow.snapshot.lastDue = [
+                StoreFixture.at(60 * minute): [UID("uid-a"): StoreFixture.at(60 * minute)]
+            ]
             try await flow.end(flow.tick("a", minute: minute))
             try await flow.end(flow.tick("pay", minute: minute) + flow.take(), as: .failed)
         }
@@ -413,11 +424,11 @@ import Vocabulary
     func `holds for the retry of an instant that it has kept back`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, pay)
-        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        var flow = try await FlowFixture(backEnd, pay)
+        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.end(flow.tick("a"), as: .failed)
         try await flow.tick("pay")
-        flow.bench.advance(to: 100)
+        flow.fixture.advance(to: 100)
         try await flow.take()
         _ = try await flow.rerun("pay")
         #expect(try await flow.take() + flow.take() == [])

@@ -9,9 +9,9 @@ import Vocabulary
     private func starts(_ rate: StartRate, lateness: Int, periods: Int64) -> [Int64] {
         var random = SeededGenerator(seed: UInt64(rate.count))
         var bytes: [UInt8]?
-        var now = Bench.start
+        var now = StoreFixture.start
         var times: [Int64] = []
-        while Bench.start.duration(to: now) < rate.period.length * periods {
+        while StoreFixture.start.duration(to: now) < rate.period.length * periods {
             var pace = StartRateLimiter(rate, bytes, at: now)
             times += Array(repeating: now.unixMilliseconds, count: pace.available)
             pace.consume(pace.available)
@@ -39,8 +39,8 @@ import Vocabulary
 
     @Test func `is not held up for long by a clock that was far ahead`() throws {
         let rate = try #require(StartRate("1/s"))
-        var pace = StartRateLimiter(rate, nil, at: Bench.at(3_600))
+        var pace = StartRateLimiter(rate, nil, at: StoreFixture.at(3_600))
         pace.consume(1)
-        #expect(StartRateLimiter(rate, pace.bytes, at: Bench.at(0)).available == 1)
+        #expect(StartRateLimiter(rate, pace.bytes, at: StoreFixture.at(0)).available == 1)
     }
 }

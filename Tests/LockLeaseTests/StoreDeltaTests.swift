@@ -16,34 +16,43 @@ extension Changes {
             requestMemory: .seconds(900)
         )
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [], policy: Bench.policy(retries: 1))
+            change: .put(body: [], policy: StoreFixture.policy(retries: 1))
         )
-        let batch = try model.commit([edit], id: RequestID("1"), author: "a", at: Bench.start)
+        let batch = try model.commit(
+            [edit],
+            id: RequestID("1"),
+            author: "a",
+            at: StoreFixture.start
+        )
         let session = try model.openSession(
-            Bench.node("a"),
+            StoreFixture.node("a"),
             term: .seconds(10),
-            at: Bench.start
+            at: StoreFixture.start
         )
         return (model, batch.records[0], session)
     }
 
     private func item(_ job: ObjectRecord, from: Int64, to: Int64) -> ClaimItem {
         let skip = SkipRange(
-            from: Bench.at(from),
-            through: Bench.at(to),
+            from: StoreFixture.at(from),
+            through: StoreFixture.at(to),
             count: 1,
             reason: .misfire
         )
-        let run = PlannedRun(scheduledTime: Bench.at(to), run: RunID("run-\(to)"), cause: .schedule)
+        let run = PlannedRun(
+            scheduledTime: StoreFixture.at(to),
+            run: RunID("run-\(to)"),
+            cause: .schedule
+        )
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
             subject: .scheduledTimes(
-                from: Bench.at(from),
-                to: Bench.at(to),
+                from: StoreFixture.at(from),
+                to: StoreFixture.at(to),
                 runs: [run],
                 skips: [skip]
             )
@@ -55,13 +64,13 @@ extension Changes {
         let before = model
         let id = RequestID("2")
         let items = [item(job, from: 0, to: 60)]
-        _ = try model.claim(session, id: id, items: items, at: Bench.at(60))
+        _ = try model.claim(session, id: id, items: items, at: StoreFixture.at(60))
         let delta = StoreDelta(from: before, to: model)
-        #expect(delta.cursors.put.map(\.value.at) == [Bench.at(60)])
+        #expect(delta.cursors.put.map(\.value.at) == [StoreFixture.at(60)])
         #expect(delta.cursors.put.map(\.isNew) == [false])
         #expect(delta.runs.put.map(\.key) == [RunID("run-60")])
         #expect(delta.runs.put.map(\.isNew) == [true])
-        #expect(delta.skips.map(\.skip.range.through) == [Bench.at(60)])
+        #expect(delta.skips.map(\.skip.range.through) == [StoreFixture.at(60)])
         #expect(delta.sessions.put.map(\.value.view.beat) == [Beat(1)])
         #expect(delta.requests.map(\.id) == [id])
         #expect(delta.objects.isEmpty && delta.pendingStarts.isEmpty && delta.batches.isEmpty)
@@ -72,7 +81,7 @@ extension Changes {
         var (model, job, session) = try model()
         let before = model
         let items = [item(job, from: 10, to: 60)]
-        _ = try model.claim(session, id: RequestID("2"), items: items, at: Bench.at(60))
+        _ = try model.claim(session, id: RequestID("2"), items: items, at: StoreFixture.at(60))
         #expect(StoreDelta(from: before, to: model).isEmpty)
     }
 
@@ -82,7 +91,12 @@ extension Changes {
     {
         var (model, job, session) = try model()
         let items = [item(job, from: 0, to: 60)]
-        let outcomes = try model.claim(session, id: RequestID("2"), items: items, at: Bench.at(60))
+        let outcomes = try model.claim(
+            session,
+            id: RequestID("2"),
+            items: items,
+            at: StoreFixture.at(60)
+        )
         let grant = try outcomes[0].grant()
         var before = model
         let completion = Completion(
@@ -93,7 +107,7 @@ extension Changes {
             ending: .unexplained,
             retryDelay: .zero
         )
-        _ = model.finish(session, completions: [completion], at: Bench.at(61))
+        _ = model.finish(session, completions: [completion], at: StoreFixture.at(61))
         var delta = StoreDelta(from: before, to: model)
         let start = try #require(delta.pendingStarts.put.first)
         #expect(start.isNew && delta.pendingStarts.removed.isEmpty)
@@ -105,7 +119,7 @@ extension Changes {
             revision: job.revision,
             subject: .pendingStart(start.key, run: RunID("run-again"))
         )
-        _ = try model.claim(session, id: RequestID("3"), items: [retry], at: Bench.at(62))
+        _ = try model.claim(session, id: RequestID("3"), items: [retry], at: StoreFixture.at(62))
         delta = StoreDelta(from: before, to: model)
         #expect(delta.pendingStarts.removed == [start.key])
         #expect(delta.pendingStarts.put.isEmpty)
@@ -121,7 +135,12 @@ extension Changes {
             uid: UID("other"),
             change: .delete
         )
-        let batch = try model.commit([edit], id: RequestID("2"), author: "a", at: Bench.at(1))
+        let batch = try model.commit(
+            [edit],
+            id: RequestID("2"),
+            author: "a",
+            at: StoreFixture.at(1)
+        )
         let delta = StoreDelta(from: before, to: model)
         #expect(delta.objects.put.map(\.value) == batch.records)
         #expect(delta.batches == [batch])

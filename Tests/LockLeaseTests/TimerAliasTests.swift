@@ -9,7 +9,7 @@ import Vocabulary
     func `is stored only as a failed timer if an old release has accepted its body`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
         var again = timers.setting(0)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
@@ -33,9 +33,9 @@ import Vocabulary
 
     @Test(arguments: [false, true])
     func `ignores an old timer only if it was last due long ago`(isRerun: Bool) async throws {
-        let timers = try await TimerBench(.sqlite)
+        let timers = try await TimerFixture(.sqlite)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
-        timers.bench.advance(to: 5)
+        timers.fixture.advance(to: 5)
         try await timers.end(timers.take())
         if isRerun { #expect(try await timers.change(.rerun, "body") == .retried) }
         var again = timers.setting(5)

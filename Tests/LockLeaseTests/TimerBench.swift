@@ -4,10 +4,10 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// A bench with one job, whose timers are called by their keys.
-struct TimerBench {
-    private(set) var flow: FlowBench
-    var bench: Bench { flow.bench }
+/// A fixture with one job, whose timers are called by their keys.
+struct TimerFixture {
+    private(set) var flow: FlowFixture
+    var fixture: StoreFixture { flow.fixture }
     let uid = UID("uid-a")
     private let stamps = Counter()
 
@@ -16,7 +16,7 @@ struct TimerBench {
         _ spec: Value = [:],
         besides others: [String: Value] = [:]
     ) async throws {
-        flow = try await FlowBench(backEnd, others.merging(["a": spec]) { $1 })
+        flow = try await FlowFixture(backEnd, others.merging(["a": spec]) { $1 })
     }
 
     var revision: Revision { flow.jobs["a"]?.revision ?? .zero }
@@ -27,10 +27,10 @@ struct TimerBench {
 
     func id(_ key: String) -> TimerID { TimerID(TimerKey(key), of: uid) }
 
-    /// Due `seconds` after the bench's start.
+    /// Due `seconds` after the fixture's start.
     func setting(_ seconds: Int64, _ payload: String = "", replacing: Bool = false) -> TimerSetting
     {
-        var setting = TimerSetting(.at(Bench.at(seconds)), requestToken: stamps.next())
+        var setting = TimerSetting(.at(StoreFixture.at(seconds)), requestToken: stamps.next())
         setting.data.payload = payload
         setting.replaces = replacing
         return setting
@@ -40,7 +40,7 @@ struct TimerBench {
         _ action: TimerOrder.Action,
         by store: (any LeaseStore)? = nil
     ) async throws -> TimerOutcome {
-        try await (store ?? bench.store).timers(TimerOrder(action, of: uid), posting: [])
+        try await (store ?? fixture.store).timers(TimerOrder(action, of: uid), posting: [])
     }
 
     @discardableResult
@@ -52,7 +52,7 @@ struct TimerBench {
         let changes = keys.map { TimerChange(options, TimerKey($0)) }
         return try await order(
             .change(changes, revision: revision, capacity: room),
-            by: bench.other
+            by: fixture.other
         )
         .responses.map(\.result)
     }
@@ -108,16 +108,16 @@ struct TimerBench {
         }
         let first = try await order(.finish(ends)).ends
         // Once more, as after an answer that was lost.
-        #expect(try await order(.finish(ends), by: bench.other).ends == first)
+        #expect(try await order(.finish(ends), by: fixture.other).ends == first)
         return first
     }
 
     func timer(_ key: String = "k") async throws -> TimerRecord {
-        try #require(try await bench.other.timer(id(key)))
+        try #require(try await fixture.other.timer(id(key)))
     }
 
     func counts() async throws -> [TimerState: Int] {
-        try await bench.other.timerSummary().jobs[uid]?.counts ?? [:]
+        try await fixture.other.timerSummary().jobs[uid]?.counts ?? [:]
     }
 }
 

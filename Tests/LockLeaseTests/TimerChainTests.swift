@@ -7,7 +7,7 @@ import Vocabulary
 @Suite struct `A delivery to a job that others follow` {
     @Test(arguments: BackEnd.allCases)
     func `starts the chain once, and waits for the one before it`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(
+        let timers = try await TimerFixture(
             backEnd,
             ["hook": ["verify": "token", "secret": "s"]],
             besides: ["b": ["after": ["a"]]]
@@ -16,7 +16,7 @@ import Vocabulary
         flow.snapshot.needsInputs = true
         let bodies = ["first", String(repeating: "x", count: TimerData.hookByteLimit), "third"]
         for (second, body) in bodies.enumerated() {
-            timers.bench.advance(to: Int64(second))
+            timers.fixture.advance(to: Int64(second))
             try await timers.change(.set(timers.setting(0, body)), "k\(second)")
         }
         #expect(try await timers.take().isEmpty)
@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test func `gives a late retry its body, for as long as its timer is kept`() async throws {
-        let timers = try await TimerBench(
+        let timers = try await TimerFixture(
             .model,
             ["hook": ["verify": "token", "secret": "s"]],
             besides: ["b": ["after": ["a"]]]
@@ -46,17 +46,17 @@ import Vocabulary
         var times: [Instant] = []
         // So many that the first ones' steps are no longer kept.
         for second in 0..<110 as Range<Int64> {
-            timers.bench.advance(to: second)
+            timers.fixture.advance(to: second)
             try await timers.change(.set(timers.setting(0, "body")), "k\(second)")
             try await timers.take()
             let grants = try await flow.take("a")
             times += grants.map(\.key.scheduledTime)
             try await flow.end(grants, as: .failed)
         }
-        _ = try await timers.order(.purge(.done, through: Bench.start, limit: 1))
+        _ = try await timers.order(.purge(.done, through: StoreFixture.start, limit: 1))
         for (time, body) in [(times[0], nil), (times[1], "body")] {
             let retry = FlowOrder.retry(timers.uid, time, by: "ann")
-            _ = try await timers.bench.store.applyFlowOrder(retry, posting: [])
+            _ = try await timers.fixture.store.applyFlowOrder(retry, posting: [])
             let grant = try #require(try await flow.take("a").first)
             #expect(grant.inputs[InputName.payload] == body)
             #expect((grant.withheld[InputName.payload] == nil) == (body != nil))

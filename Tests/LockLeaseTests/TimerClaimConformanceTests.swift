@@ -8,7 +8,7 @@ import Vocabulary
 @Suite struct `A claim of timers` {
     @Test(arguments: BackEnd.allCases)
     func `needs the revision, no pause and a live session`(_ backEnd: BackEnd) async throws {
-        var timers = try await TimerBench(backEnd)
+        var timers = try await TimerFixture(backEnd)
         try await timers.set()
         let old = timers.revision
         try await timers.edit(isPaused: true)
@@ -16,14 +16,14 @@ import Vocabulary
         #expect(try await timers.order(.change([], revision: old, capacity: 1)).obstacle == .stale)
         #expect(try await timers.claim().obstacle == .paused)
         try await timers.edit()
-        try await timers.bench.store.closeSession(timers.flow.session)
+        try await timers.fixture.store.closeSession(timers.flow.session)
         await #expect(throws: StoreError.sessionLost) { try await timers.take() }
         #expect(try await timers.counts() == [.waiting: 1])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `takes other buckets only once they are late`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let keys = (0..<30).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0)), keys)
         let buckets = TimerBuckets(rawValue: 0x00FF)
@@ -35,34 +35,34 @@ import Vocabulary
         }
         let first = try await claim()
         #expect(first.grants.keys == keys.filter { buckets.has(timers.id($0).keyHash) }.sorted())
-        #expect(first.next == Bench.at(1) && !first.grants.isEmpty)
-        timers.bench.advance(to: 1)
+        #expect(first.next == StoreFixture.at(1) && !first.grants.isEmpty)
+        timers.fixture.advance(to: 1)
         let second = try await claim()
         #expect((first.grants + second.grants).keys == keys.sorted() && second.next == nil)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `takes the oldest, and says that more is due`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         for second: Int64 in [3, 1, 2] { try await timers.set("k\(second)", at: second) }
-        timers.bench.advance(to: 4)
+        timers.fixture.advance(to: 4)
         let outcome = try await timers.claim(limit: 2)
-        #expect(outcome.grants.keys == ["k1", "k2"] && outcome.next == Bench.at(4))
+        #expect(outcome.grants.keys == ["k1", "k2"] && outcome.next == StoreFixture.at(4))
     }
 
     @Test(arguments: BackEnd.allCases)
     func `shares the places of a pool with other runs, which go first`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
-        try await timers.bench.store.post([PoolLimit.write(2, for: .pool)])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        try await timers.fixture.store.post([PoolLimit.write(2, for: .pool)])
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let full = try await timers.claim()
         #expect(full.grants.count == 2 && full.obstacle == .pool)
         #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
-        let pulse = try await timers.bench.store.pulse().pendingStarts
+        let pulse = try await timers.fixture.store.pulse().pendingStarts
         try await timers.end([full.grants[0]])
-        #expect(try await timers.bench.store.pulse().pendingStarts != pulse)
+        #expect(try await timers.fixture.store.pulse().pendingStarts != pulse)
         #expect(try await timers.take().isEmpty)
         let other = try await timers.flow.take()
         #expect(try await timers.take().isEmpty)
@@ -72,43 +72,45 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `gives its place back to a pool that its job has left`(_ backEnd: BackEnd) async throws {
-        var timers = try await TimerBench(backEnd, ["pool": "db"])
-        try await timers.bench.store.post([PoolLimit.write(1, for: .pool)])
+        var timers = try await TimerFixture(backEnd, ["pool": "db"])
+        try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
         let running = try await timers.take()
         try await timers.edit()
-        #expect(try await timers.bench.store.ledger(TimerUsage.key(pool: .pool)) != nil)
+        #expect(try await timers.fixture.store.ledger(TimerUsage.key(pool: .pool)) != nil)
         try await timers.end(running)
-        #expect(try await timers.bench.store.ledger(TimerUsage.key(pool: .pool)) == nil)
+        #expect(try await timers.fixture.store.ledger(TimerUsage.key(pool: .pool)) == nil)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `shares the rate of a pool with other runs`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
         let rate = PoolLimit.write(rate: StartRate("2/m"), for: .pool)
-        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.fixture.store.post([PoolLimit.write(9, for: .pool), rate])
         try await timers.change(.set(timers.setting(0)), ["x", "y"])
-        timers.bench.advance(to: 59)
+        timers.fixture.advance(to: 59)
         let first = try await timers.claim()
-        #expect(first.grants.count == 1 && first.obstacle == .rate && first.next == Bench.at(89))
+        #expect(
+            first.grants.count == 1 && first.obstacle == .rate && first.next == StoreFixture.at(89)
+        )
         #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
-        timers.bench.advance(to: 89)
+        timers.fixture.advance(to: 89)
         #expect(try await timers.take().isEmpty)
         #expect(try await timers.flow.take().count == 1)
-        #expect(try await timers.claim().next == Bench.at(119))
+        #expect(try await timers.claim().next == StoreFixture.at(119))
     }
 
     @Test(arguments: BackEnd.allCases)
     func `keeps a place for two seconds for a run that no node takes, however busy the pool is`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
-        try await timers.bench.store.post([PoolLimit.write(2, for: .pool)])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        try await timers.fixture.store.post([PoolLimit.write(2, for: .pool)])
         try await timers.change(.set(timers.setting(0)), (0..<20).map { "k\($0)" })
         try await timers.flow.tick("b")
         var started: [Int] = []
         for second: Int64 in [60, 61, 62, 91, 92] {
-            timers.bench.advance(to: second)
+            timers.fixture.advance(to: second)
             let grants = try await timers.take()
             started.append(grants.count)
             try await timers.end(grants)
@@ -120,14 +122,14 @@ import Vocabulary
     func `gives the last start of a rate to a run only for two seconds, and asks again later`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
         let rate = PoolLimit.write(rate: StartRate("2/m"), for: .pool)
-        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.fixture.store.post([PoolLimit.write(9, for: .pool), rate])
         try await timers.set()
         try await timers.flow.tick("b")
         let held = try await timers.claim()
-        #expect(held.grants.isEmpty && held.next.map { $0 > Bench.at(60) } == true)
-        timers.bench.advance(to: 62)
+        #expect(held.grants.isEmpty && held.next.map { $0 > StoreFixture.at(60) } == true)
+        timers.fixture.advance(to: 62)
         #expect(try await timers.take().count == 1)
     }
 
@@ -136,16 +138,16 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let others: [String: Value] = ["stuck": ["pool": "db"], "busy": ["pool": "db"]]
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: others)
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: others)
         let rate = PoolLimit.write(rate: StartRate("30/s"), for: .pool)
-        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.fixture.store.post([PoolLimit.write(9, for: .pool), rate])
         try await timers.set()
         for job in others.keys { try await timers.flow.tick(job) }
         #expect(try await timers.take().isEmpty)
-        timers.bench.advance(to: 61)
+        timers.fixture.advance(to: 61)
         #expect(try await timers.flow.take("busy").count == 1)
         #expect(try await timers.take().isEmpty)
-        timers.bench.advance(to: 62)
+        timers.fixture.advance(to: 62)
         #expect(try await timers.take().count == 1)
     }
 
@@ -154,8 +156,8 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let other: Value = ["pool": "db", "shards": 8]
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": other])
-        try await timers.bench.store.post([PoolLimit.write(4, for: .pool)])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": other])
+        try await timers.fixture.store.post([PoolLimit.write(4, for: .pool)])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
         try await timers.flow.tick("b")
         #expect(try await timers.flow.due().count == 8)
@@ -168,14 +170,14 @@ import Vocabulary
         priority: Int64
     ) async throws {
         let other: Value = ["pool": "db", "shards": 8, "priority": .integer(priority)]
-        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": other])
+        let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": other])
         let rate = PoolLimit.write(rate: StartRate("1/s"), for: .pool)
-        try await timers.bench.store.post([PoolLimit.write(20, for: .pool), rate])
+        try await timers.fixture.store.post([PoolLimit.write(20, for: .pool), rate])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
         try await timers.flow.tick("b")
         var order = ""
         for second: Int64 in 60..<66 {
-            timers.bench.advance(to: second)
+            timers.fixture.advance(to: second)
             order += try await timers.take().map { _ in "t" }.joined()
             order += try await timers.flow.take().map { _ in "b" }.joined()
         }
@@ -184,12 +186,12 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `keeps nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(
+        let timers = try await TimerFixture(
             backEnd,
             ["pool": "db", "priority": 1],
             besides: ["b": ["pool": "db"]]
         )
-        try await timers.bench.store.post([PoolLimit.write(1, for: .pool)])
+        try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
         try await timers.flow.tick("b")
         #expect(try await timers.take().count == 1)
@@ -197,9 +199,9 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `leaves a quarter of the quota running to other runs`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, besides: ["b": [:]])
+        let timers = try await TimerFixture(backEnd, besides: ["b": [:]])
         let quota = RunQuota(running: 8, starts: nil)
-        try await timers.bench.store.post([quota.write(for: "default")])
+        try await timers.fixture.store.post([quota.write(for: "default")])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
         #expect(try await timers.take().count == 6)
         #expect(try await timers.claim().obstacle == .quota)
@@ -208,8 +210,8 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `counts in the quotas of its tenant`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, besides: ["b": [:]])
-        try await timers.bench.store.post([RunQuota(running: 1, starts: 2).write(for: "default")])
+        let timers = try await TimerFixture(backEnd, besides: ["b": [:]])
+        try await timers.fixture.store.post([RunQuota(running: 1, starts: 2).write(for: "default")])
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let first = try await timers.claim()
         #expect(first.grants.count == 1 && first.obstacle == .quota)
@@ -225,7 +227,7 @@ import Vocabulary
 @Suite struct `The timers of a job` {
     @Test(arguments: BackEnd.allCases)
     func `are set by the thousand, as far as there is room`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let results = try await timers.change(
             .set(timers.setting(5)),
             (0..<1_000).map { "k\($0)" },
@@ -239,7 +241,7 @@ import Vocabulary
             try await timers.change(.cancel, ["k1", "new"], room: 0) == [.cancelled, .overQuota]
         )
         var listed: [TimerRecord] = []
-        while case let page = try await timers.bench.other.timers(
+        while case let page = try await timers.fixture.other.timers(
             .page(timers.uid, .waiting, after: listed.last?.position, limit: 300)
         ), !page.isEmpty { listed += page }
         #expect(
@@ -247,20 +249,23 @@ import Vocabulary
                 && listed.map(\.position) == listed.map(\.position).sorted()
         )
         var all: [TimerID] = []
-        let store = timers.bench.other
+        let store = timers.fixture.other
         while case let page = try await store.timers(.all(after: all.last, limit: 400)),
             !page.isEmpty
         { all += page.map(\.id) }
         #expect(Set(all).count == 990 && all == all.sorted())
-        let summary = try #require(try await timers.bench.store.timerSummary().jobs[timers.uid])
-        #expect(summary.counts == [.waiting: 989, .cancelled: 1] && summary.name == Bench.key("a"))
-        #expect(summary.oldest == [.waiting: Bench.at(5), .cancelled: Bench.at(0)])
+        let summary = try #require(try await timers.fixture.store.timerSummary().jobs[timers.uid])
+        #expect(
+            summary.counts == [.waiting: 989, .cancelled: 1]
+                && summary.name == StoreFixture.key("a")
+        )
+        #expect(summary.oldest == [.waiting: StoreFixture.at(5), .cancelled: StoreFixture.at(0)])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `post their writes also if only the last of many changes`(_ backEnd: BackEnd) async throws
     {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let keys = (0..<200).map { "k\($0)" }
         try await timers.change(.cancel, Array(keys.dropLast()))
         let changes = keys.map { TimerChange(.cancel, TimerKey($0)) }
@@ -269,13 +274,13 @@ import Vocabulary
             of: timers.uid
         )
         let writes: [LedgerWrite] = [.expect("note", nil), .put("note", [1])]
-        _ = try await timers.bench.store.timers(order, posting: writes)
-        #expect(try await timers.bench.store.ledger("note") == [1])
+        _ = try await timers.fixture.store.timers(order, posting: writes)
+        #expect(try await timers.fixture.store.ledger("note") == [1])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `with the largest payloads are set, claimed and ended`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let payload = String(repeating: "x", count: TimerData.byteLimit)
         try await timers.change(.set(timers.setting(0, payload)), (0..<32).map { "k\($0)" })
         var grants: [Grant] = []
@@ -288,40 +293,40 @@ import Vocabulary
     func `are pruned once they are settled, and all go with their job`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set("failed")
         try await timers.end(timers.take(), as: .failed)
         try await timers.change(.cancel, "old")
         try await timers.set("running")
         let running = try await timers.take()
-        timers.bench.advance(to: 100)
+        timers.fixture.advance(to: 100)
         try await timers.change(.cancel, "young")
         try await timers.set("waiting", at: 500)
-        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 0)
-        #expect(try await timers.bench.store.pruneTimers { _, _ in .seconds(60) } == 1)
-        try await timers.bench.delete("a")
+        #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 0)
+        #expect(try await timers.fixture.store.pruneTimers { _, _ in .seconds(60) } == 1)
+        try await timers.fixture.delete("a")
         #expect(try await timers.claim().obstacle == .gone)
-        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 3)
+        #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 3)
         try await timers.end(running, as: .returned)
-        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 1)
-        #expect(try await timers.bench.store.timerSummary().jobs.isEmpty)
+        #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 1)
+        #expect(try await timers.fixture.store.timerSummary().jobs.isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `that came due in a lost history fail, and later ones start`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["node_loss": "retry(3)"])
+        let timers = try await TimerFixture(backEnd, ["node_loss": "retry(3)"])
         try await timers.set("running")
         let running = try await timers.take()
         try await timers.set("due", at: 5)
         try await timers.set("ahead", at: 20)
-        timers.bench.advance(to: 10)
-        _ = try await timers.bench.store.acceptHistory()
+        timers.fixture.advance(to: 10)
+        _ = try await timers.fixture.store.acceptHistory()
         try await timers.set("new", at: 0)
         try await timers.end(running, as: .lost)
-        timers.bench.advance(to: 20)
-        let session = try await timers.bench.session("n2")
+        timers.fixture.advance(to: 20)
+        let session = try await timers.fixture.session("n2")
         let grants = try await timers.claim { $0.session = session }.grants
         #expect(grants.keys == ["ahead", "new"])
         #expect(grants.allSatisfy { $0.fence.rawValue > StoreHistory.firstNumber(ofEpoch: 2) })
@@ -334,14 +339,14 @@ import Vocabulary
     func `come back from a backup, and fail if they may have run since`(
         _ backEnd: BackEnd
     ) async throws {
-        let old = try await TimerBench(.model)
+        let old = try await TimerFixture(.model)
         try await old.set("running")
         try await old.take()
         try await old.set("due", at: 5)
         try await old.set("ahead", at: 20)
         let saved = try await [old.timer("running"), old.timer("due"), old.timer("ahead")]
-        let timers = try await TimerBench(backEnd)
-        timers.bench.advance(to: 10)
+        let timers = try await TimerFixture(backEnd)
+        timers.fixture.advance(to: 10)
         #expect(try await timers.order(.restore(saved)).added == 3)
         #expect(try await timers.order(.restore(saved)).added == 0)
         #expect(try await timers.counts() == [.failed: 2, .waiting: 1])

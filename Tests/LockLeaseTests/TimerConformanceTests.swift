@@ -10,7 +10,7 @@ import Vocabulary
     func `is not revived by the repetition of an earlier replacement`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let settings = [60, 120, 120, 180].map { timers.setting($0, replacing: true) }
         for setting in settings.dropLast() { try await timers.change(.set(setting)) }
         try await timers.change(.cancel)
@@ -21,21 +21,24 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `starts once, not before its time, with its data`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         var setting = TimerSetting(.after(.seconds(5)), requestToken: 1)
         setting.data = TimerData(payload: #"{"order":1}"#, parameters: ["shop": "north"])
         #expect(try await timers.change(.set(setting), "a/b é") == .created)
-        timers.bench.clock.advance(by: .milliseconds(4_999))
+        timers.fixture.clock.advance(by: .milliseconds(4_999))
         let early = try await timers.claim()
-        #expect(early.grants.isEmpty && early.next == Bench.at(5))
-        timers.bench.advance(to: 5)
+        #expect(early.grants.isEmpty && early.next == StoreFixture.at(5))
+        timers.fixture.advance(to: 5)
         let grant = try #require(try await timers.take().first)
-        #expect(grant.key.scheduledTime == Bench.at(5) && grant.cause == .timer(TimerKey("a/b é")))
+        #expect(
+            grant.key.scheduledTime == StoreFixture.at(5)
+                && grant.cause == .timer(TimerKey("a/b é"))
+        )
         #expect(grant.inputs == ["payload": #"{"order":1}"#, "parameters.shop": "north"])
         #expect(try await timers.take().isEmpty)
         #expect(try await timers.end([grant]) == [.recorded(retry: nil)])
         #expect(try await timers.end([grant], as: .lost) == [.stale(.succeeded)])
-        let done = try #require(try await timers.bench.other.timer(of: grant.run))
+        let done = try #require(try await timers.fixture.other.timer(of: grant.run))
         #expect(
             done.state == .done && done.run?.exit == .code(3) && done.run?.node == NodeName("n1")
         )
@@ -44,7 +47,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is told from one whose key only looks the same`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let keys = ["\u{E9}", "e\u{301}"]
         #expect(try await timers.change(.set(timers.setting(0)), keys) == [.created, .created])
         #expect(try await timers.take().count == 2)
@@ -54,7 +57,7 @@ import Vocabulary
     func `is kept as it is by a second setting, also when it is over`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
         #expect(try await timers.set(at: 9) == .kept)
         try await timers.end(timers.take())
@@ -66,16 +69,16 @@ import Vocabulary
     func `is moved by a replacement, but not beyond its latest time`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         var first = timers.setting(10, replacing: true)
         first.latest = .after(.seconds(25))
         try await timers.change(.set(first))
         var second = timers.setting(20, "new", replacing: true)
-        second.latest = .at(Bench.at(99))
+        second.latest = .at(StoreFixture.at(99))
         #expect(try await timers.change(.set(second)) == .replaced)
-        #expect(try await timers.timer().at == Bench.at(20))
+        #expect(try await timers.timer().at == StoreFixture.at(20))
         try await timers.change(.set(timers.setting(30, "last", replacing: true)))
-        timers.bench.advance(to: 25)
+        timers.fixture.advance(to: 25)
         #expect(try await timers.take().map(\.inputs) == [["payload": "last"]])
     }
 
@@ -83,12 +86,12 @@ import Vocabulary
     func `runs once more if it is replaced while it runs, and not for a repetition`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         var first = TimerSetting(.after(.zero), requestToken: 99)
         first.replaces = true
         try await timers.change(.set(first))
         let running = try await timers.take()
-        timers.bench.advance(to: 1)
+        timers.fixture.advance(to: 1)
         #expect(try await timers.change(.set(first)) == .kept)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
         #expect(
@@ -105,18 +108,20 @@ import Vocabulary
     func `is tried again as its job says, and then stays failed until it is retried`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.set()
         #expect(try await timers.change(.retry) == .nothingToRetry)
         try await timers.end(timers.take(), as: .failed, delay: .seconds(3))
-        #expect(try await timers.claim().next == Bench.at(3))
-        timers.bench.advance(to: 3)
+        #expect(try await timers.claim().next == StoreFixture.at(3))
+        timers.fixture.advance(to: 3)
         try await timers.end(timers.take(), as: .timedOut)
         #expect(try await timers.counts() == [.failed: 1])
         #expect(try await timers.change(.retry) == .retried)
         let third = try await timers.take()
         #expect(
-            third.map(\.key) == [RunKey(job: timers.uid, scheduledTime: Bench.at(0), attempt: 3)]
+            third.map(\.key) == [
+                RunKey(job: timers.uid, scheduledTime: StoreFixture.at(0), attempt: 3)
+            ]
         )
         try await timers.end(third, as: .failed)
         #expect(try await timers.timer().state == .waiting)
@@ -126,7 +131,7 @@ import Vocabulary
     func `fails with its node, unless its job says otherwise or it never began`(
         _ backEnd: BackEnd
     ) async throws {
-        var timers = try await TimerBench(backEnd)
+        var timers = try await TimerFixture(backEnd)
         try await timers.set()
         try await timers.end(timers.take(), as: .returned)
         try await timers.end(timers.take(), as: .lost)
@@ -139,7 +144,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `has no further attempt after a kill`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 3])
+        let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.change(.set(timers.setting(0)), ["running", "waiting"])
         let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
         try await timers.end([grants[1]], as: .failed)
@@ -148,7 +153,7 @@ import Vocabulary
                 run: grant.run,
                 author: "ann",
                 grace: nil,
-                requestedAt: Bench.at(0)
+                requestedAt: StoreFixture.at(0)
             )
             _ = try await timers.order(.kill(try #require(grant.cause.timer), order))
         }
@@ -161,7 +166,7 @@ import Vocabulary
     func `fails by a kill that does not give it up, and can be retried`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 3])
+        let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.change(.set(timers.setting(0)), ["a-drained", "b-also-killed", "c-over"])
         let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
         try await timers.end([grants[2]], as: .failed)
@@ -179,7 +184,7 @@ import Vocabulary
     func `that is done despite a cancel is not set again by the same setting`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
         let running = try await timers.take()
         #expect(try await timers.change(.cancel) == .started)
@@ -191,7 +196,7 @@ import Vocabulary
     func `is set again by a replacement that is just as the cancelled one`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
         try await timers.change(.cancel)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .replaced)
@@ -202,11 +207,11 @@ import Vocabulary
     func `expires although its attempts come back, and has time again when it is retried`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
-        timers.bench.advance(to: 50)
+        timers.fixture.advance(to: 50)
         try await timers.end(timers.take(), as: .returned)
-        timers.bench.advance(to: 61)
+        timers.fixture.advance(to: 61)
         #expect(try await timers.claim { $0.deadline = .seconds(60) }.grants.isEmpty)
         #expect(try await timers.change(.retry) == .retried)
         #expect(try await timers.claim { $0.deadline = .seconds(60) }.grants.keys == ["k"])
@@ -214,11 +219,11 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `expires only if its first attempt is too late`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.set("retried")
         try await timers.end(timers.take(), as: .failed)
         try await timers.set("late")
-        timers.bench.advance(to: 61)
+        timers.fixture.advance(to: 61)
         try await timers.set("set-late", at: -999)
         #expect(
             try await timers.claim { $0.deadline = .seconds(60) }.grants.keys == [
@@ -231,11 +236,11 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `gets higher fences after it was pruned and set again`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
         let first = try await timers.take()
         try await timers.end(first)
-        #expect(try await timers.bench.store.pruneTimers { _, _ in .zero } == 1)
+        #expect(try await timers.fixture.store.pruneTimers { _, _ in .zero } == 1)
         #expect(try await timers.set() == .created)
         #expect(try #require(try await timers.take().first).fence > first[0].fence)
     }
@@ -244,7 +249,7 @@ import Vocabulary
 @Suite struct `The cancel of a timer` {
     @Test(arguments: BackEnd.allCases)
     func `holds, also if it comes first`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set("set-first")
         #expect(
             try await timers.change(.cancel, ["set-first", "paid-first"]) == [
@@ -258,7 +263,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `that is too late says so, and stops what would follow`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 3])
+        let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.set()
         let running = try await timers.take()
         try await timers.change(.set(timers.setting(0, "again", replacing: true)))
@@ -270,7 +275,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `and its start exclude each other in a race`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let keys = (0..<60).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0)), keys)
         @Sendable func claimAll(by store: any LeaseStore) async throws -> [Grant] {
@@ -280,8 +285,8 @@ import Vocabulary
             }
             return won
         }
-        async let mine = claimAll(by: timers.bench.store)
-        async let theirs = claimAll(by: timers.bench.other)
+        async let mine = claimAll(by: timers.fixture.store)
+        async let theirs = claimAll(by: timers.fixture.other)
         var cancelled: [String] = []
         for key in keys where try await timers.change(.cancel, key) == .cancelled {
             cancelled.append(key)

@@ -31,12 +31,15 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `is not claimed for an older build`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set("old")
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }), "new")
         let old = workers([1, 1], newest: 2)
         #expect(try await timers.claim { $0.builds = old }.grants.keys == ["old"])
-        #expect(try await timers.claim { $0.builds = old }.obstacle == .build(through: Bench.at(0)))
+        #expect(
+            try await timers.claim { $0.builds = old }.obstacle
+                == .build(through: StoreFixture.at(0))
+        )
         let grants = try await timers.claim { $0.builds = workers([3], newest: 3) }.grants
         #expect(grants.map(\.lowestBuild) == [2])
         #expect(try await timers.timer("new").plan.build == 2)
@@ -46,7 +49,7 @@ import Vocabulary
     func `is tried again after an interruption, even past its deadline`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
         let grant = try #require(try await timers.take().first)
         let ending = RunEnding(Reasons.endings.workerStopped("web1"))
@@ -61,13 +64,13 @@ import Vocabulary
         _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
         let timer = try await timers.timer()
         #expect(timer.hasStarted && timer.retries == 0 && timer.losses == 0)
-        timers.bench.advance(to: 5)
+        timers.fixture.advance(to: 5)
         #expect(try await timers.claim { $0.deadline = .seconds(1) }.grants.keys == ["k"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `keeps its last retry for its own build`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 2])
+        let timers = try await TimerFixture(backEnd, ["retries": 2])
         func failAttempt(on build: Int) async throws -> Int {
             let grants = try await timers.claim { $0.builds = workers([build], newest: build) }
                 .grants
@@ -75,14 +78,17 @@ import Vocabulary
             return grants.count
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
-        timers.bench.advance(to: 46)
+        timers.fixture.advance(to: 46)
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
-        timers.bench.advance(to: 1_000)
+        timers.fixture.advance(to: 1_000)
         #expect(try await failAttempt(on: 1) == 0)
         #expect(try await timers.timer().state == .waiting)
-        #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
-        #expect(try await timers.timer().at > Bench.at(1_000), "it leaves the head of the queue")
-        timers.bench.advance(to: 1_300)
+        #expect(try await timers.fixture.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
+        #expect(
+            try await timers.timer().at > StoreFixture.at(1_000),
+            "it leaves the head of the queue"
+        )
+        timers.fixture.advance(to: 1_300)
         for expected in [1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
         try await timers.change(.retry)
@@ -97,7 +103,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         request: TimerChange.Request?
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         func claim(on build: Int) async throws -> Int {
             try await timers.claim {
                 $0.builds = workers([build], newest: build)
@@ -105,13 +111,13 @@ import Vocabulary
             }.grants.count
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
-        timers.bench.advance(to: 46)
+        timers.fixture.advance(to: 46)
         #expect(try await claim(on: 1) == 0)
         #expect(try await timers.timer().failure?.label == "waits for build 2")
-        #expect(try await timers.bench.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
-        timers.bench.advance(to: 55)
+        #expect(try await timers.fixture.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
+        timers.fixture.advance(to: 55)
         if request == .retry {
-            timers.bench.advance(to: 70)
+            timers.fixture.advance(to: 70)
             #expect(try await claim(on: 1) == 0)
             #expect(try await timers.timer().failure?.label == "expired; waits for build 2")
         }
@@ -127,7 +133,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         isUnreadable: Bool
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 3])
+        let timers = try await TimerFixture(backEnd, ["retries": 3])
         func failAttempt(on build: Int) async throws -> TimerState {
             let claimed = try await timers.claim { $0.builds = workers([build], newest: build) }
             let grant = try #require(claimed.grants.first)
@@ -146,9 +152,9 @@ import Vocabulary
             return try await timers.timer().state
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
-        timers.bench.advance(to: 46)
+        timers.fixture.advance(to: 46)
         #expect(try await failAttempt(on: 1) == (isUnreadable ? .waiting : .failed))
-        timers.bench.advance(to: 50)
+        timers.fixture.advance(to: 50)
         if isUnreadable { #expect(try await failAttempt(on: 2) == .failed) }
     }
 }

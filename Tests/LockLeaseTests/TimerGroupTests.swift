@@ -4,7 +4,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-extension TimerBench {
+extension TimerFixture {
     /// Sets timers that are named after their groups: `a1` and `a2` are in the group `a`.
     fileprivate func setGrouped(
         _ keys: String,
@@ -16,7 +16,7 @@ extension TimerBench {
             setting.data.group = key.count > 1 ? TimerKey(String(key.prefix(1))) : nil
             return TimerChange(.set(setting), TimerKey(String(key)))
         }
-        _ = try await order(.change(changes, revision: revision, capacity: .max), by: bench.other)
+        _ = try await order(.change(changes, revision: revision, capacity: .max), by: fixture.other)
     }
 
     fileprivate func take(_ groupLimit: Int, limit: Int = 12) async throws -> [Grant] {
@@ -31,15 +31,15 @@ extension [Grant] {
 @Suite struct `Timers in groups` {
     @Test(arguments: BackEnd.allCases)
     func `start in the order in which they are due, and then set`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.setGrouped("a5 a3 a9", at: 2)
         try await timers.setGrouped("a1 a7", at: 2)
         try await timers.setGrouped("a8", at: 1)
         try await timers.setGrouped("a3", at: 3, replacing: true)
         try await timers.change(.cancel, "a9")
-        #expect(try await timers.claim { $0.groupLimit = 1 }.next == Bench.at(1))
+        #expect(try await timers.claim { $0.groupLimit = 1 }.next == StoreFixture.at(1))
         try await timers.change(.set(timers.setting(4, replacing: true)), "a3")
-        timers.bench.advance(to: 5)
+        timers.fixture.advance(to: 5)
         try await timers.change(.move(.after(.zero)), "a8")
         var started: [Grant] = []
         while case let grants = try await timers.take(1), !grants.isEmpty {
@@ -54,14 +54,14 @@ extension [Grant] {
     func `take turns with other groups, and with timers that have none`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         for (second, keys) in ["a1 a2 a3 a4", "b1 b2", "x"].enumerated() {
-            timers.bench.advance(to: Int64(second))
+            timers.fixture.advance(to: Int64(second))
             try await timers.setGrouped(keys)
         }
         var started: [Grant] = []
         for second in 3..<10 as Range<Int64> {
-            timers.bench.advance(to: second)
+            timers.fixture.advance(to: second)
             started += try await timers.take(9, limit: 1)
         }
         #expect(started.inOrder == "a1 b1 x a2 b2 a3 a4")
@@ -69,14 +69,14 @@ extension [Grant] {
 
     @Test(arguments: BackEnd.allCases)
     func `obey the limit that their job has now`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.setGrouped("a1 a2 a3 a4 a5 a6")
         let first = try await timers.take(3)
         try await timers.end([first[0]])
         #expect(try await timers.take(2).isEmpty && first.inOrder == "a1 a2 a3")
         try await timers.end([first[1]])
         #expect(try await timers.take(3).inOrder == "a4 a5")
-        timers.bench.advance(to: 5)
+        timers.fixture.advance(to: 5)
         #expect(try await timers.take(4).inOrder == "a6")
     }
 
@@ -85,11 +85,11 @@ extension [Grant] {
         _ backEnd: BackEnd,
         _ expected: (limit: Int, starts: [String])
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.setGrouped("a1 a2")
         try await timers.end(timers.take(expected.limit, limit: 1), as: .failed, delay: .seconds(5))
         let meanwhile = try await timers.take(expected.limit)
-        timers.bench.advance(to: 5)
+        timers.fixture.advance(to: 5)
         let retry = try await timers.take(expected.limit)
         try await timers.end(retry, as: .failed)
         let starts = try await [meanwhile, retry, timers.take(expected.limit)]
@@ -100,29 +100,32 @@ extension [Grant] {
     func `give up a kept turn within a minute when the limit is raised`(
         _ backEnd: BackEnd
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.setGrouped("a1 a2")
         try await timers.end(timers.take(1), as: .failed, delay: .seconds(3_600))
         #expect(try await timers.take(1).isEmpty)
-        timers.bench.advance(to: 60)
+        timers.fixture.advance(to: 60)
         #expect(try await (timers.take(2) + timers.take(2)).inOrder == "a2")
     }
 
     @Test(arguments: BackEnd.allCases)
     func `are counted, listed and removed like the others`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         for (second, key) in ["a1", "a2", "x", "a3"].enumerated() {
             try await timers.setGrouped(key, at: Int64(second))
         }
         _ = try await timers.take(1)
-        let store = timers.bench.other
+        let store = timers.fixture.other
         let summary = try #require(try await store.timerSummary().jobs[timers.uid])
         #expect(summary.counts == [.running: 1, .waiting: 3] && summary.hasGroups)
-        #expect(summary.oldest[.waiting] == Bench.at(1) && summary.nextClaimTime == Bench.at(2))
+        #expect(
+            summary.oldest[.waiting] == StoreFixture.at(1)
+                && summary.nextClaimTime == StoreFixture.at(2)
+        )
         let waiting = try await store.timers(.page(timers.uid, .waiting, after: nil, limit: 2))
         let group = try await store.timers(.group(timers.id("a"), limit: 2))
         #expect((waiting + group).map(\.id.key.text) == ["a2", "x", "a1", "a2"])
-        _ = try await timers.bench.delete("a")
+        _ = try await timers.fixture.delete("a")
         #expect(try await store.pruneTimers { _, _ in nil } == 3)
     }
 
@@ -132,7 +135,7 @@ extension [Grant] {
         _ backEnd: BackEnd,
         limit: Int
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let (groups, count) = (["a", "b", "c"], 12)
         let log = GroupLog(limit: limit)
         try await withThrowingDiscardingTaskGroup { tasks in
@@ -143,7 +146,7 @@ extension [Grant] {
                     )
                 }
             }
-            for store in [timers.bench.store, timers.bench.other] {
+            for store in [timers.fixture.store, timers.fixture.other] {
                 tasks.addTask {
                     for _ in 0..<20_000 where await log.ended < groups.count * count {
                         let grants = try await timers.claim(limit: 4, by: store) {

@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite struct `A timer that hands work over` {
     private func finish(
-        _ timers: TimerBench,
+        _ timers: TimerFixture,
         _ grant: Grant,
         as state: RunState,
         _ reason: Reason? = nil,
@@ -25,7 +25,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `keeps the last results, and uses no retry to postpone`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.set()
         let later = Reasons.endings.postponed(.zero)
         let ends: [(RunState, Reason?)] = [
@@ -56,7 +56,7 @@ import Vocabulary
         isPostponedLast: Bool,
         state: TimerState
     ) async throws {
-        let timers = try await TimerBench(.model, ["retries": 5])
+        let timers = try await TimerFixture(.model, ["retries": 5])
         try await timers.set()
         let ends: [(RunState, Reason?)] = [
             (.failed, nil), (.returned, Reasons.endings.postponed(.zero)),
@@ -69,7 +69,7 @@ import Vocabulary
     }
 
     /// The identity of the work of one setting, after which the timer is forgotten.
-    private func work(of setting: TimerSetting, _ timers: TimerBench) async throws -> String {
+    private func work(of setting: TimerSetting, _ timers: TimerFixture) async throws -> String {
         try await timers.change(.set(setting))
         let grant = try #require(try await timers.take().first)
         try await finish(timers, grant, as: .succeeded)
@@ -80,17 +80,17 @@ import Vocabulary
     @Test func `is new work if its key and time are used again, but not if its row is`()
         async throws
     {
-        let timers = try await TimerBench(.model)
+        let timers = try await TimerFixture(.model)
         let row = modified(timers.setting(0)) { $0.isFromOutbox = true }
         let first = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
-        timers.bench.advance(to: 60)
+        timers.fixture.advance(to: 60)
         let second = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
         #expect(first[0] == second[0] && Set(first + second).count == 3)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `tells a repeated request from a key that is taken`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         let setting = timers.setting(5)
         let changes = [setting, setting, timers.setting(5)].map {
             TimerChange(.set($0), TimerKey("k"))

@@ -9,7 +9,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         hasStarted: Bool
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         var change = TimerChange(.cancel, TimerKey("k"))
         change.requestToken = 0xC1
         let cancel = TimerOrder.Action.change([change], revision: timers.revision, capacity: .max)

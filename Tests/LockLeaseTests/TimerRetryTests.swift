@@ -9,8 +9,8 @@ import Vocabulary
         _ backEnd: BackEnd,
         hasQuota: Bool
     ) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
-        let store = timers.bench.store
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
+        let store = timers.fixture.store
         if hasQuota {
             try await store.post([RunQuota(running: 200, starts: nil).write(for: "default")])
         }
@@ -21,7 +21,7 @@ import Vocabulary
         }
         try await timers.set("first")
         try await timers.change(.set(timers.setting(1)), (1...47).map { "k\($0)" })
-        timers.bench.advance(to: 2)
+        timers.fixture.advance(to: 2)
         let grants = try await timers.claim(limit: 48).grants
         #expect(try await oldest() == nil)
         try await timers.end(grants, as: .failed)
@@ -48,12 +48,12 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `frees its key after the job's keep, without being pruned`(_ backEnd: BackEnd) async throws
     {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         try await timers.set()
-        timers.bench.advance(to: 10)
+        timers.fixture.advance(to: 10)
         _ = try await timers.claim { $0.deadline = .seconds(1) }
         for (second, result) in [(69, .kept), (70, .created)] as [(Int64, TimerResponse.Result)] {
-            timers.bench.advance(to: second)
+            timers.fixture.advance(to: second)
             var setting = timers.setting(100)
             setting.keep = .seconds(60)
             #expect(try await timers.change(.set(setting)) == result)

@@ -4,16 +4,16 @@ import Vocabulary
 
 /// What these are to catch: a task that is told another trace than its run shows, or a wrong tree.
 @Suite struct `The trace of a run` {
-    private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowBench {
-        var flow = try await FlowBench(backEnd, specs)
+    private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowFixture {
+        var flow = try await FlowFixture(backEnd, specs)
         flow.snapshot.needsInputs = true
         return flow
     }
 
-    private func spans(of grants: [Grant], _ flow: FlowBench) async throws -> [RunSpan] {
+    private func spans(of grants: [Grant], _ flow: FlowFixture) async throws -> [RunSpan] {
         var spans: [RunSpan] = []
         for grant in grants {
-            spans.append(RunSpan(try #require(try await flow.bench.other.run(grant.run))))
+            spans.append(RunSpan(try #require(try await flow.fixture.other.run(grant.run))))
         }
         return spans
     }
@@ -76,7 +76,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `of a timer links to the request that has set its round`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let timers = try await TimerFixture(backEnd, ["retries": 1])
         let links = [1, .max].map { TraceContext(trace: Digest(high: .max, low: 2), span: $0) }
         func set(_ round: Int) async throws {
             var setting = timers.setting(0, "\(round)", replacing: true)
@@ -110,7 +110,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `differs for timers that are due together`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         for key in ["x", "y"] { try await timers.set(key) }
         #expect(Set(try await timers.take().map(\.trace.traceID)).count == 2)
     }

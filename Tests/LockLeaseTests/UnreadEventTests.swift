@@ -8,23 +8,23 @@ import Vocabulary
 @Suite struct `Events that a reader has not read` {
     @Test(arguments: BackEnd.allCases)
     func `are not pruned`(_ backEnd: BackEnd) async throws {
-        let bench = try Bench(backEnd)
-        let (session, job) = try await (bench.session(), bench.put())
-        let position = try await bench.store.eventHead()
-        try await bench.finish(session, bench.run(session, job), as: .failed)
-        _ = try await bench.run(session, job, from: 60, at: 7_200)
-        try await bench.store.addUpRuns()
-        _ = try await bench.store.prune(
-            bench.store.retention(sparing: position, at: bench.clock.now)
+        let fixture = try StoreFixture(backEnd)
+        let (session, job) = try await (fixture.session(), fixture.put())
+        let position = try await fixture.store.eventHead()
+        try await fixture.finish(session, fixture.run(session, job), as: .failed)
+        _ = try await fixture.run(session, job, from: 60, at: 7_200)
+        try await fixture.store.addUpRuns()
+        _ = try await fixture.store.prune(
+            fixture.store.retention(sparing: position, at: fixture.clock.now)
         )
-        #expect(try await bench.store.events(after: position, limit: 10)?.count == 3)
+        #expect(try await fixture.store.events(after: position, limit: 10)?.count == 3)
     }
 
     @Test(arguments: [true, false])
     func `are not compacted on etcd, also after a quiet time`(isNotifier: Bool) async throws {
         let server = try await EtcdServer(flags: [])
         defer { withExtendedLifetime(server) {} }
-        let bench = try Bench { clock in
+        let fixture = try StoreFixture { clock in
             var settings = server.settings()
             settings.callTimeout = .deadline
             settings.clock = { clock.now }
@@ -32,30 +32,30 @@ import Vocabulary
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
         func readAll() async throws {
-            guard isNotifier else { return try await bench.store.addUpRuns() }
-            let head = try await bench.store.eventHead()
+            guard isNotifier else { return try await fixture.store.addUpRuns() }
+            let head = try await fixture.store.eventHead()
             let record = #"{"commit":\#(head.commit),"epoch":\#(head.epoch),"paces":{"a":[0.5]}}"#
-            try await bench.store.post([.put("local/courier", Array(record.utf8))])
+            try await fixture.store.post([.put("local/courier", Array(record.utf8))])
         }
-        let position = try await bench.store.eventHead()
+        let position = try await fixture.store.eventHead()
         try await readAll()
-        let (session, job) = try await (bench.session(), bench.put())
-        _ = try await bench.other.examine()
-        try await bench.finish(session, bench.run(session, job), as: .failed)
-        _ = try await bench.other.examine()
-        #expect(try await bench.store.events(after: position, limit: 10)?.count == 2)
+        let (session, job) = try await (fixture.session(), fixture.put())
+        _ = try await fixture.other.examine()
+        try await fixture.finish(session, fixture.run(session, job), as: .failed)
+        _ = try await fixture.other.examine()
+        #expect(try await fixture.store.events(after: position, limit: 10)?.count == 2)
         try await readAll()
-        _ = try await bench.other.examine()
-        #expect(try await bench.store.events(after: position, limit: 10) == nil)
+        _ = try await fixture.other.examine()
+        #expect(try await fixture.store.events(after: position, limit: 10) == nil)
 
         // A reader whose events are gone holds nothing up.
         let stale = #"{"commit":\#(position.commit),"epoch":\#(position.epoch)}"#
-        let later = try await bench.store.eventHead()
-        _ = try await bench.run(session, job, from: 60, at: 7_200)
+        let later = try await fixture.store.eventHead()
+        _ = try await fixture.run(session, job, from: 60, at: 7_200)
         try await readAll()
-        try await bench.store.post([.put("local/courier", Array(stale.utf8))])
-        _ = try await bench.other.examine()
-        #expect(try await bench.store.events(after: later, limit: 10) == nil)
+        try await fixture.store.post([.put("local/courier", Array(stale.utf8))])
+        _ = try await fixture.other.examine()
+        #expect(try await fixture.store.events(after: later, limit: 10) == nil)
     }
 
     @Test func `are spared unless etcd reports a quarter of its quota in use`() {

@@ -15,7 +15,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let day: Value = ["parameters": ["day": ["default": "all"]]]
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": day, "b": ["after": "a"], "c": day.with(["after": "b"])]
         )
@@ -23,9 +23,9 @@ import Vocabulary
         var parameter = JobParameter()
         parameter.defaultValue = "all"
         let given = [InputName.parameter("day"): "monday"]
-        let start = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        let start = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "ann",
             inputs: given,
             posting: []
@@ -38,7 +38,7 @@ import Vocabulary
             try await flow.end(grants, as: state)
         }
         let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
-        _ = try await flow.bench.other.applyFlowOrder(.rerun(order), posting: [])
+        _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         seen += try await flow.take().map(\.inputs)
         #expect(seen == [given, [:], given, given])
         #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
@@ -49,7 +49,7 @@ import Vocabulary
     func `that is too much is named in its run and to the follower`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, ["a": [:], "b": reading("r1", "r5")])
+        var flow = try await FlowFixture(backEnd, ["a": [:], "b": reading("r1", "r5")])
         flow.snapshot.needsInputs = true
         let long = String(repeating: "x", count: 900)
         let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
@@ -64,7 +64,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         order: [Int]
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": ["shards": 3], "b": reading("rows", "parts.rows")]
         )
@@ -77,7 +77,10 @@ import Vocabulary
     }
 
     @Test func `of all parts is withheld as a whole when it is too long`() async throws {
-        var flow = try await FlowBench(.sqlite, ["a": ["shards": 30], "b": reading("parts.rows")])
+        var flow = try await FlowFixture(
+            .sqlite,
+            ["a": ["shards": 30], "b": reading("parts.rows")]
+        )
         flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
@@ -92,7 +95,7 @@ import Vocabulary
     ) async throws {
         var jobs: [String: Value] = ["a": ["shards": 16]]
         for number in 1...readers { jobs["b\(number)"] = reading("parts.rows") }
-        var flow = try await FlowBench(backEnd, jobs)
+        var flow = try await FlowFixture(backEnd, jobs)
         flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
@@ -106,7 +109,7 @@ import Vocabulary
         _ backEnd: BackEnd,
         isByHand: Bool
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": ["shards": 3], "b": reading("parts.rows", "half")]
         )
@@ -129,49 +132,51 @@ import Vocabulary
     func `that a start was given goes on behind a mark in a killed chain`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "c": ["after": "b"]]
         )
-        let start = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        let start = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "ann",
             inputs: [InputName.parameter("day"): "monday"],
             posting: []
         )
         let instant = start.key.scheduledTime
         let open = try await flow.take()
-        _ = try await flow.bench.other.applyFlowOrder(
+        _ = try await flow.fixture.other.applyFlowOrder(
             .kill(UID("uid-a"), instant, by: "ann"),
             posting: []
         )
         try await flow.end(open, as: .killed)
         let mark = FlowOrder.Mark(UID("uid-b"), instant, as: .succeeded, RunID("M"), by: "ann")
-        _ = try await flow.bench.other.applyFlowOrder(.mark(mark), posting: [])
+        _ = try await flow.fixture.other.applyFlowOrder(.mark(mark), posting: [])
         try await flow.take()
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }
 
     @Test func `of many lost runs does not keep etcd from taking them over`() async throws {
         let names = (0..<50).map { "job\($0)" }
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             .etcd,
             Dictionary(uniqueKeysWithValues: names.map { ($0, ["parameters": ["p": [:]]]) })
         )
         let inputs = [InputName.parameter("p"): String(repeating: "x", count: 20_000)]
         for name in names {
-            _ = try await flow.bench.store.addManualStart(
-                Bench.key(name),
-                id: flow.bench.request(),
+            _ = try await flow.fixture.store.addManualStart(
+                StoreFixture.key(name),
+                id: flow.fixture.request(),
                 author: "ann",
                 inputs: inputs,
                 posting: []
             )
             try await flow.take()
         }
-        try await flow.bench.expire(flow.session)
-        let heir = try await flow.bench.session("heir")
-        #expect(try await flow.bench.other.takeOver(flow.session, by: heir, limit: 100).count == 50)
+        try await flow.fixture.expire(flow.session)
+        let heir = try await flow.fixture.session("heir")
+        #expect(
+            try await flow.fixture.other.takeOver(flow.session, by: heir, limit: 100).count == 50
+        )
     }
 }

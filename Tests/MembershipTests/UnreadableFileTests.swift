@@ -13,17 +13,17 @@ import Vocabulary
     init() throws { folder = try TestFolder() }
 
     /// Not even root can read a link to itself, but it can be replaced.
-    private func spoil(_ path: String) throws {
+    private func makeUnreadable(_ path: String) throws {
         try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: path)
     }
 
     @Test func `is not replaced by a new identity`() throws {
-        try spoil(folder.path("identity"))
+        try makeUnreadable(folder.path("identity"))
         #expect(throws: SystemError.self) { _ = try KeyFiles.identity(in: folder.path("")) }
     }
 
     @Test func `leaves the boot epoch to the clock`() throws {
-        try spoil(folder.path("epoch"))
+        try makeUnreadable(folder.path("epoch"))
         let before = UInt64(SystemClock.wall.unixMilliseconds)
         #expect(try GossipFiles.nextBootEpoch(folder.path("epoch")) >= before)
     }
@@ -31,7 +31,7 @@ import Vocabulary
     @Test func `does not end the hold of a session, as a missing one does`() throws {
         let term = HoldDeadline(ofHoldFile: folder.path("hold"))
         #expect(term.hasPassed(at: SystemClock.monotonic))
-        try spoil(term.path)
+        try makeUnreadable(term.path)
         #expect(!term.hasPassed(at: SystemClock.monotonic))
     }
 }

@@ -56,7 +56,7 @@ extension AlertMachine {
     }
 
     /// Who hears of trouble (`ada`) and of its end (`ada ok`); each time from what was stored.
-    fileprivate mutating func heard(
+    fileprivate mutating func notified(
         _ second: Int,
         after runs: RunRecord...,
         job: JobSpec = plainJob,
@@ -96,13 +96,13 @@ extension AlertMachine {
 
     @Test func `tell each flip once, also several between two looks`() {
         var alerts = AlertMachine(policy: [:])
-        #expect(alerts.heard(1, after: run(.succeeded, 0), run(.killed, 1)) == [])
+        #expect(alerts.notified(1, after: run(.succeeded, 0), run(.killed, 1)) == [])
         #expect(
-            alerts.heard(5, after: run(.failed, 2), run(.succeeded, 3), run(.timedOut, 4)) == [
+            alerts.notified(5, after: run(.failed, 2), run(.succeeded, 3), run(.timedOut, 4)) == [
                 "ada", "ada ok", "ada",
             ]
         )
-        #expect(alerts.heard(6, after: run(.failed, 6)) == [])
+        #expect(alerts.notified(6, after: run(.failed, 6)) == [])
     }
 
     @Test func `stay as they are when a new notifier reads their events again`() {
@@ -114,10 +114,10 @@ extension AlertMachine {
         for each in runs { successor.ended(each, of: plainJob) }
         #expect(successor.open == alerts.open)
         #expect(successor.incidents.values.map(\.count) == [1, 1])
-        #expect(successor.heard(5) == ["ada", "ada ok", "ada"])
+        #expect(successor.notified(5) == ["ada", "ada ok", "ada"])
         successor.ended(run(.succeeded, 6), of: plainJob)
         successor.settle(at: at(400))
-        #expect(successor.heard(400) == ["ada ok"])
+        #expect(successor.notified(400) == ["ada ok"])
     }
 
     @Test func `of a skip are not ended by an earlier start that is read again`() {
@@ -128,10 +128,10 @@ extension AlertMachine {
             .init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60))
         )
         alerts.handleStart(other)
-        #expect(alerts.heard(61) == ["ada"])
+        #expect(alerts.notified(61) == ["ada"])
         other.claimedAt = at(120)
         alerts.handleStart(other)
-        #expect(alerts.heard(121) == ["ada ok"])
+        #expect(alerts.notified(121) == ["ada ok"])
     }
 
     @Test
@@ -140,7 +140,7 @@ extension AlertMachine {
         var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
         job.retries.limit = 1
         #expect(
-            alerts.heard(
+            alerts.notified(
                 3,
                 after: run(.failed, 1),
                 run(.failed, 2, attempt: 2),
@@ -148,7 +148,7 @@ extension AlertMachine {
                 job: job
             ) == []
         )
-        #expect(alerts.heard(4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"])
+        #expect(alerts.notified(4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"])
     }
 
     @Test func `are held back by a planned silence only once it has begun`() {
@@ -156,26 +156,26 @@ extension AlertMachine {
         planned.tenant = "acme"
         planned.start = at(100)
         planned.until = at(999)
-        let heard = [99, 100].map { second in
+        let notified = [99, 100].map { second in
             var alerts = AlertMachine(policy: [:])
-            return alerts.heard(second, after: run(.failed, second), silences: [planned])
+            return alerts.notified(second, after: run(.failed, second), silences: [planned])
         }
-        #expect(heard == [["ada"], []])
+        #expect(notified == [["ada"], []])
     }
 
     @Test func `escalate until acknowledged, and tell the end to exactly those who were told`() {
         var alerts = AlertMachine(policy: [
             "escalate": [["after": "1m", "to": "bob"], ["after": "1m", "to": "eve"]]
         ])
-        #expect(alerts.heard(0, after: run(.failed, 0)) == ["ada"])
-        #expect([59, 60].map { alerts.heard($0) } == [[], ["bob"]])
+        #expect(alerts.notified(0, after: run(.failed, 0)) == ["ada"])
+        #expect([59, 60].map { alerts.notified($0) } == [[], ["bob"]])
         var acknowledged = Silence(incident: alerts.incidents.keys.first)
         acknowledged.tenant = "acme"
         acknowledged.until = at(999)
-        #expect(alerts.heard(500, silences: [acknowledged]) == [])
+        #expect(alerts.notified(500, silences: [acknowledged]) == [])
         alerts.rules = MessageRules()
         #expect(
-            alerts.heard(600, after: run(.succeeded, 600), silences: [acknowledged]) == [
+            alerts.notified(600, after: run(.succeeded, 600), silences: [acknowledged]) == [
                 "ada ok", "bob ok",
             ]
         )
@@ -185,9 +185,9 @@ extension AlertMachine {
     @Test func `hold back in quiet hours, and remind once a day`() {
         // It is 23:13:20 there.
         var alerts = AlertMachine(policy: ["quiet": "23:00-01:00", "repeat": "1d"])
-        #expect(alerts.heard(0, after: run(.failed, 0)) == [])
+        #expect(alerts.notified(0, after: run(.failed, 0)) == [])
         #expect(
-            [6_399, 6_400, 80_000, 92_800, 92_801].map { alerts.heard($0).count } == [
+            [6_399, 6_400, 80_000, 92_800, 92_801].map { alerts.notified($0).count } == [
                 0, 1, 0, 1, 0,
             ]
         )
@@ -199,18 +199,18 @@ extension AlertMachine {
     )
     func `leave out what a policy does not name`(_ policy: [String: Value]) {
         var alerts = AlertMachine(policy: policy)
-        #expect(alerts.heard(0, after: run(.failed, 0)) == [])
+        #expect(alerts.notified(0, after: run(.failed, 0)) == [])
     }
 
     @Test func `of a job that keeps overlapping are one incident`() {
         var (alerts, slow) = (AlertMachine(policy: ["when": "not-started"]), run(.succeeded, 90))
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .overlap)
         alerts.handleSkip(.init(skip, of: slow.name, uid: slow.key.job, job: plainJob, at: at(60)))
-        #expect(alerts.heard(90, after: slow) == ["ada"])
+        #expect(alerts.notified(90, after: slow) == ["ada"])
         (slow.claimedAt, slow.finishedAt) = (at(120), at(130))
         alerts.handleStart(slow)
-        #expect(alerts.heard(120) == [])
-        #expect(alerts.heard(130, after: slow) == ["ada ok"])
+        #expect(alerts.notified(120) == [])
+        #expect(alerts.notified(130, after: slow) == ["ada ok"])
     }
 
     @Test(arguments: [RunState.failed, .succeeded])
@@ -220,8 +220,8 @@ extension AlertMachine {
         for message in alerts.takeMessages(at: start, silences: [], offset: { _, _ in 0 }) {
             alerts.handleUndelivered(message, at: start)
         }
-        #expect(alerts.heard(1) == [])
-        #expect(alerts.heard(2, after: run(next, 2)) == (next == .failed ? ["ada"] : []))
+        #expect(alerts.notified(1) == [])
+        #expect(alerts.notified(2, after: run(next, 2)) == (next == .failed ? ["ada"] : []))
     }
 
     @Test func `are counted for the past as they would have been sent`() {

@@ -5,7 +5,7 @@ import Vocabulary
 
 private let noon = Instant(unixSeconds: 20_000 * 86_400 + 43_200)
 private let job = ObjectKey(tenant: "acme", kind: .job, name: "billing/close")
-private let ladder: Value = [
+private let escalationLevels: Value = [
     ["after": "15m", "channel": "mail", "to": "bo@x.example"],
     ["after": "30m", "channel": "mail", "to": "{{owner}}"],
 ]
@@ -63,7 +63,7 @@ extension AlertMachine {
     }
 
     @Test func `adds up the waits of an escalation`() {
-        let audience = rules(["escalate": ladder, "after": 2]).audience(
+        let audience = rules(["escalate": escalationLevels, "after": 2]).audience(
             of: job,
             owner: "ada@x.example",
             labels: []
@@ -91,7 +91,7 @@ extension AlertMachine {
         ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
     ])
     func `come when they were planned`(quiet: String, minutes: [Int]) throws {
-        var machine = machine(["escalate": ladder, "quiet": .string(quiet)])
+        var machine = machine(["escalate": escalationLevels, "quiet": .string(quiet)])
         _ = machine.told(minute: 0)
         let incident = try #require(machine.incidents.values.first)
         let planned = machine.rules.plannedAlerts(of: incident, at: at(minute: 1)) { _, _ in 0 }
@@ -102,7 +102,7 @@ extension AlertMachine {
     }
 
     @Test func `are not planned while its job is paused`() throws {
-        var machine = machine(["escalate": ladder])
+        var machine = machine(["escalate": escalationLevels])
         _ = machine.told(minute: 0)
         var incident = try #require(machine.incidents.values.first)
         incident.isPaused = true
@@ -110,7 +110,7 @@ extension AlertMachine {
     }
 
     @Test func `are found again, also one that was given up`() throws {
-        var machine = machine(["escalate": ladder])
+        var machine = machine(["escalate": escalationLevels])
         let sent = (0...20).flatMap { machine.told(minute: $0) }
         try #require(sent.count == 2)
         machine.handleUndelivered(sent[0], at: at(minute: 20))

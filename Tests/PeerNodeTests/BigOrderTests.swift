@@ -55,7 +55,7 @@ final class BigOrderTests: Sendable {
     private func confirm(_ count: Int, at runner: ScriptedRunner) async throws {
         for place in 0..<count {
             try await requireEventually { runner.questions.count > place }
-            runner.say(.callback(runner.questions[place], isKnown: false))
+            runner.sendEvent(.callback(runner.questions[place], isKnown: false))
         }
     }
 
@@ -72,8 +72,8 @@ final class BigOrderTests: Sendable {
         let kill = parts[0].kill(grace: .zero)
         await link.rely(on: trust)
         await link.kill(kill)
-        try await requireEventually { runner.heard.contains(.kill(kill)) }
-        #expect(runner.heard.suffix(2) == [.trust(trust), .kill(kill)])
+        try await requireEventually { runner.received.contains(.kill(kill)) }
+        #expect(runner.received.suffix(2) == [.trust(trust), .kill(kill)])
         #expect(runner.started == [parts[0].grant.run])
         try await confirm(5, at: runner)
         var expected = parts.map(\.grant.run)
@@ -93,7 +93,7 @@ final class BigOrderTests: Sendable {
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
         try await confirm(2, at: runner)
         #expect(runner.started == [parts[0].grant.run, parts[2].grant.run])
-        #expect(runner.heard.dropLast().last == .giveBack(parts[2].grant.run))
+        #expect(runner.received.dropLast().last == .giveBack(parts[2].grant.run))
         await link.close()
     }
 
@@ -114,7 +114,7 @@ final class BigOrderTests: Sendable {
         await runner.world.manager.start(open)
         let gate = DispatchSemaphore(value: 0)
         defer { gate.signal() }
-        await runner.door?.decoder.compute({ gate.wait() }, then: { _ in })
+        await runner.runnerServer?.decoder.compute({ gate.wait() }, then: { _ in })
         let big = order(of: "bank")
         let trust = SessionTrust.of(big.session, for: .seconds(7_200))
         let requests: [RunnerRequest] = [
@@ -159,7 +159,7 @@ final class BigOrderTests: Sendable {
             versions == runnerProtocolVersions
             ? [.startBatch(batch), .recordedBatch(runs)]
             : orders.map { .start($0) } + runs.map { .recorded($0) }
-        try await requireEventually { runner.heard == expected }
+        try await requireEventually { runner.received == expected }
         await link.close()
     }
 

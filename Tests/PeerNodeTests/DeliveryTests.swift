@@ -30,13 +30,13 @@ final class `A delivery to the runner`: Sendable {
 
     deinit { loop.stop() }
 
-    private func link(patience: Duration = .seconds(5)) -> RunnerConnection {
+    private func link(timeLimit: Duration = .seconds(5)) -> RunnerConnection {
         RunnerConnection(
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", minimumLevel: .error),
-            timeout: patience,
+            timeout: timeLimit,
             launch: { _ in nil },
             notify: { _ in }
         )
@@ -55,24 +55,24 @@ final class `A delivery to the runner`: Sendable {
             on: loop,
             words: ProtocolVersions(1...2)
         )
-        let link = link(patience: .milliseconds(20))
+        let link = link(timeLimit: .milliseconds(20))
         await link.open()
         let spec: Value = ["type": "sendmail", "from": "Rota <rota@x.example>"]
         let attempt = await link.deliver(try delivery(by: spec))
         #expect(
             attempt.outcome == .later && attempt.isHostFailure && attempt.isHeldUp
-                && runner.heard.isEmpty
+                && runner.received.isEmpty
         )
         await link.close()
     }
 
     @Test func `does not outlast its link`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
-        let link = link(patience: .seconds(600))
+        let link = link(timeLimit: .seconds(600))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
         async let attempt = link.deliver(handed)
-        try await requireEventually { runner.heard.count == 1 }
+        try await requireEventually { runner.received.count == 1 }
         await link.close()
         #expect(await link.deliver(handed).outcome == .later)
         #expect(await attempt.outcome == .unknown)
@@ -82,18 +82,18 @@ final class `A delivery to the runner`: Sendable {
         async throws
     {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
-        let link = link(patience: .seconds(1))
+        let link = link(timeLimit: .seconds(1))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
         runner.answerNextQuestion()
         let attempt = await link.deliver(handed)
         #expect(attempt == .hostFailure(.unknown, "the node's runner did not respond").heldUp)
         #expect(runner.questions.count == 2)
-        guard case .deliver(_, let heard) = runner.heard[0] else {
-            Issue.record("it has heard \(runner.heard)")
+        guard case .deliver(_, let received) = runner.received[0] else {
+            Issue.record("it has heard \(runner.received)")
             return
         }
-        #expect(heard.expiredAttempt(at: SystemClock.monotonic) != nil)
+        #expect(received.expiredAttempt(at: SystemClock.monotonic) != nil)
         await link.close()
     }
 }
@@ -128,7 +128,7 @@ final class `The pulse of a runner`: Sendable {
         await link.open()
         #expect(await looksUntilSilent() == 26)
         try await requireEventually { runner.questions.count == 1 }
-        runner.say(.callback(runner.questions[0], isKnown: false))
+        runner.sendEvent(.callback(runner.questions[0], isKnown: false))
         try await requireEventually { await !link.checkSilence() }
         await link.close()
     }

@@ -58,7 +58,7 @@ import Vocabulary
     @Test func `what was deleted while the list could not be read goes with the next reading`()
         async throws
     {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         let first = list.write(["a", "b", "c"], calendars: ["x", "y"], isDraining: true)
         #expect(try await replica.apply([first]) == .applied(first.position))
@@ -87,7 +87,7 @@ import Vocabulary
     }
 
     @Test func `nothing is taken back before the list has been read to its end`() async throws {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         let names = (10..<40).map { "job-\($0)" }
         var list = WrittenList()
         let first = list.write(names + ["gone"], calendars: ["x"], isDraining: true)
@@ -99,14 +99,17 @@ import Vocabulary
             try await replica.install(second.records, at: second.position)
             try await requireEventually { await holder.told.jobs.count == 30 }
             #expect(await holder.takenBack == ["gone"])
-            #expect(await holder.told == Holder.Told(names, ["x"], isDraining: true))
+            #expect(
+                await holder.told
+                    == RecordingConsumer.RecordedUpdate(names, ["x"], isDraining: true)
+            )
         }
     }
 
     @Test func `an edit that cannot be read takes its job away until one comes that can be`()
         async throws
     {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a", "b"], calendars: [], isDraining: nil)])
         try await following(holder) {
@@ -120,7 +123,7 @@ import Vocabulary
     }
 
     @Test func `of several edits of a job that come at once the last one counts`() async throws {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a"], calendars: [], isDraining: nil)])
         try await following(holder) {
@@ -168,7 +171,7 @@ import Vocabulary
         let closed = try Replica(ReplicaSettings(path: folder + "/closed.db"))
         let feed = ChangeFeed(closed, settings: FeedSettings())
         await closed.close()
-        let holder = Holder()
+        let holder = RecordingConsumer()
         let follower = JobListFollower(
             replica: replica,
             feed: feed,
@@ -191,8 +194,8 @@ import Vocabulary
 }
 
 /// Notes what a follower tells.
-private actor Holder: JobListConsumer {
-    struct Told: Equatable {
+private actor RecordingConsumer: JobListConsumer {
+    struct RecordedUpdate: Equatable {
         var jobs: Set<String> = []
         var calendars: Set<String> = []
         var isDraining = false
@@ -206,7 +209,7 @@ private actor Holder: JobListConsumer {
         }
     }
 
-    private(set) var told = Told()
+    private(set) var told = RecordedUpdate()
     private(set) var takenBack: [String] = []
     private(set) var loads = 0
     /// Those that were told of as the whole list's.

@@ -194,24 +194,26 @@ import Vocabulary
 
     @Test func `copies beyond the limit of their origin are not copied again`() async throws {
         let folder = try TestFolder()
-        let shelf = try LogCopies(dataFolder: folder.path(""))
+        let logCopies = try LogCopies(dataFolder: folder.path(""))
         var keep = Retention()
         keep.runs = 1
         let runs = (0..<LogCopies.margin + 3).map { RunID("R\(10_000 + $0)") }
-        try await shelf.store(runs.map { WholeLog(LogBatch(), of: $0, job: UID("a"), keep: keep) })
-        #expect(try await shelf.prune(at: SystemClock.wall) == 2)
-        #expect(try await shelf.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
-        try await shelf.sink.setOrigin(NodeName("n1"), of: runs)
-        try await shelf.sink.setOrigin(nil, of: runs, replacing: false)
-        #expect(try await shelf.sink.origins() == [NodeName("n1")])
-        let held = try await shelf.sink.heldLogs(of: NodeName("n1"), margin: LogCopies.margin)
+        try await logCopies.store(
+            runs.map { WholeLog(LogBatch(), of: $0, job: UID("a"), keep: keep) }
+        )
+        #expect(try await logCopies.prune(at: SystemClock.wall) == 2)
+        #expect(try await logCopies.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
+        try await logCopies.sink.setOrigin(NodeName("n1"), of: runs)
+        try await logCopies.sink.setOrigin(nil, of: runs, replacing: false)
+        #expect(try await logCopies.sink.origins() == [NodeName("n1")])
+        let held = try await logCopies.sink.heldLogs(of: NodeName("n1"), margin: LogCopies.margin)
         #expect(held.map(\.run) == Array(runs.suffix(1)) && held.first?.keep == keep)
         withExtendedLifetime(folder) {}
     }
 
     @Test func `one tenant's copies do not push out another's`() async throws {
         let folder = try TestFolder()
-        let shelf = try LogCopies(dataFolder: folder.path(""))
+        let logCopies = try LogCopies(dataFolder: folder.path(""))
         let line = LogLine(stream: .out, at: .epoch, text: [0x61])
         let page = LogPage(
             lines: [(offset: 0, line: line)],
@@ -221,7 +223,7 @@ import Vocabulary
             missing: 0..<0
         )
         for (index, job) in ["quiet", "loud", "loud", "loud"].enumerated() {
-            _ = try await shelf.store(
+            _ = try await logCopies.store(
                 page,
                 from: 0,
                 of: RunID("R\(index)"),
@@ -229,11 +231,11 @@ import Vocabulary
                 keep: Retention()
             )
         }
-        let removed = try await shelf.prune(at: SystemClock.wall, totalBytes: 4) { jobs in
+        let removed = try await logCopies.prune(at: SystemClock.wall, totalBytes: 4) { jobs in
             Dictionary(uniqueKeysWithValues: jobs.map { ($0, $0.text) })
         }
         #expect(removed == 2)
-        #expect(try await shelf.reader.read(RunID("R0"), from: 0, limit: 10).end == 2)
+        #expect(try await logCopies.reader.read(RunID("R0"), from: 0, limit: 10).end == 2)
         withExtendedLifetime(folder) {}
     }
 
@@ -279,7 +281,7 @@ import Vocabulary
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        let shelf = try LogCopies(dataFolder: folder)
+        let logCopies = try LogCopies(dataFolder: folder)
         for (name, seconds) in [("short", 60), ("long", 86_400 * 365)] {
             let page = LogPage(
                 lines: [(offset: 0, line: LogLine(stream: .out, at: .epoch, text: [0x61]))],
@@ -291,13 +293,15 @@ import Vocabulary
             var keep = Retention()
             keep.age = .seconds(seconds)
             let run = RunID("01RUN\(name)")
-            #expect(try await shelf.store(page, from: 0, of: run, job: UID(name), keep: keep) == 2)
+            #expect(
+                try await logCopies.store(page, from: 0, of: run, job: UID(name), keep: keep) == 2
+            )
         }
         let now = SystemClock.wall
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(30))) == 0)
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(120))) == 1)
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 364))) == 0)
-        #expect(try await shelf.prune(at: now.advanced(by: .seconds(86_400 * 366))) == 1)
+        #expect(try await logCopies.prune(at: now.advanced(by: .seconds(30))) == 0)
+        #expect(try await logCopies.prune(at: now.advanced(by: .seconds(120))) == 1)
+        #expect(try await logCopies.prune(at: now.advanced(by: .seconds(86_400 * 364))) == 0)
+        #expect(try await logCopies.prune(at: now.advanced(by: .seconds(86_400 * 366))) == 1)
     }
 
     @Test func `only a log that is not there is not found`() {

@@ -10,7 +10,10 @@ import Vocabulary
     private let run = RunID("r2")
 
     /// Those of `seconds` in which the Pod is taken, if it is free in each.
-    private mutating func takings(in seconds: Range<Int64>, isDraining: Bool = false) -> [Int64] {
+    private mutating func adoptionTimes(
+        in seconds: Range<Int64>,
+        isDraining: Bool = false
+    ) -> [Int64] {
         seconds.filter { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             adoptionPolicy.beginRound(isDraining: isDraining, at: now)
@@ -23,17 +26,17 @@ import Vocabulary
     }
 
     @Test mutating func `tries a Pod ever more seldom, and forgets that in time`() {
-        #expect(takings(in: 0..<250) == [0, 15, 45, 105, 165, 225])
-        #expect(takings(in: 2_000..<2_020) == [2_000, 2_015])
+        #expect(adoptionTimes(in: 0..<250) == [0, 15, 45, 105, 165, 225])
+        #expect(adoptionTimes(in: 2_000..<2_020) == [2_000, 2_015])
     }
 
     @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
         pod.unwatchedSince = Instant(unixSeconds: 100)
-        #expect(takings(in: 100..<120, isDraining: true) == [115])
+        #expect(adoptionTimes(in: 100..<120, isDraining: true) == [115])
         #expect(!adoptionPolicy.shouldHandOver(of: run, in: "prod"))
         #expect(adoptionPolicy.shouldHandOver(of: RunID("r3"), in: "prod"))
         for isDraining in [false, true] {
-            #expect(takings(in: 120..<121, isDraining: isDraining) == [])
+            #expect(adoptionTimes(in: 120..<121, isDraining: isDraining) == [])
             #expect(adoptionPolicy.shouldHandOver(of: run, in: "prod") == isDraining)
         }
     }

@@ -32,13 +32,13 @@ final class RunnerLinkTests: Sendable {
         }
     }
 
-    private func link(patience: Duration = .seconds(5)) async -> RunnerConnection {
+    private func link(timeLimit: Duration = .seconds(5)) async -> RunnerConnection {
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", minimumLevel: .error),
-            timeout: patience,
+            timeout: timeLimit,
             launch: { _ in nil },
             notify: { [self] news in told.withLock { $0.append(news) } }
         )
@@ -327,14 +327,14 @@ final class RunnerLinkTests: Sendable {
     @Test func `a callback is answered at once when its runner goes without a word`() async throws {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
-        let runner = MuteRunner(listener, on: loop)
-        let link = await link(patience: .seconds(3_600))
+        let runner = UnresponsiveRunner(listener, on: loop)
+        let link = await link(timeLimit: .seconds(3_600))
         async let answer = link.callback(
             RunID("01X"),
             token: "t",
             outcome: CallbackOutcome(succeeded: true)
         )
-        try await requireEventually { runner.hasHeardCallback }
+        try await requireEventually { runner.hasReceivedCallback }
         runner.leave()
         // Without the end of the line there would be an answer in an hour.
         #expect(await answer == nil)
@@ -344,7 +344,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a node goes on when its runner leaves right after the greeting`() async throws {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
-        let runner = MuteRunner(listener, on: loop, leavesAtOnce: true)
+        let runner = UnresponsiveRunner(listener, on: loop, leavesAtOnce: true)
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
@@ -426,28 +426,28 @@ final class RunnerFixture: Sendable {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
         settings.protocolVersions = words
         settings.service = service
-        let door = RunnerServer(
+        let runnerServer = RunnerServer(
             loop: world.loop,
             settings: settings,
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
-        relay.door = door
-        try await door.open(world.manager)
+        relay.runnerServer = runnerServer
+        try await runnerServer.open(world.manager)
     }
 
     /// Closes the door: nobody hears of this runner, and it goes on.
     func cut() async {
-        await relay.door?.close()
-        relay.door = nil
+        await relay.runnerServer?.close()
+        relay.runnerServer = nil
         try? FileManager.default.removeItem(atPath: world.folder + "/runner/door")
     }
 
-    var door: RunnerServer? { relay.door }
+    var runnerServer: RunnerServer? { relay.runnerServer }
 
-    func waitUntilItLeaves() async { await relay.door?.ended() }
+    func waitUntilItLeaves() async { await relay.runnerServer?.ended() }
 
     var isStopping: Bool {
-        get async { await relay.door?.isStopping ?? false }
+        get async { await relay.runnerServer?.isStopping ?? false }
     }
 
     func end() async {
@@ -457,14 +457,14 @@ final class RunnerFixture: Sendable {
 }
 
 /// Greets its node, and says nothing else.
-final class MuteRunner: Sendable {
+final class UnresponsiveRunner: Sendable {
     private let channel = Mutex<LineChannel?>(nil)
-    private let heard = Mutex(false)
+    private let received = Mutex(false)
     private let loop: EventLoop
     private let leavesAtOnce: Bool
 
     /// Whether the node waits for what came of a callback.
-    var hasHeardCallback: Bool { heard.withLock(\.self) }
+    var hasReceivedCallback: Bool { received.withLock(\.self) }
 
     /// `leavesAtOnce`: Hangs up together with its greeting, as an idle outdated runner does.
     init(_ listener: Socket, on loop: EventLoop, leavesAtOnce: Bool = false) {
@@ -490,7 +490,7 @@ final class MuteRunner: Sendable {
             channel?.send(RunnerEvent.hello(runnerProtocolVersions).line)
             channel?.send(RunnerEvent.ready.line)
             if leavesAtOnce { hangUp() }
-        case .callback, .ping: heard.withLock { $0 = true }
+        case .callback, .ping: received.withLock { $0 = true }
         default: break
         }
     }
@@ -511,12 +511,12 @@ final class MuteRunner: Sendable {
 final class ReportRelay: Sendable {
     private let current = Mutex<RunnerServer?>(nil)
 
-    var door: RunnerServer? {
+    var runnerServer: RunnerServer? {
         get { current.withLock { $0 } }
         set { current.withLock { $0 = newValue } }
     }
 
     func tell(_ report: RunReport) {
-        door?.assumeIsolated { $0.send(report) }
+        runnerServer?.assumeIsolated { $0.send(report) }
     }
 }

@@ -101,9 +101,9 @@ final class RunnerLagTests: Sendable {
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
         await link.start(order)
-        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        try await requireEventually { runner.received == [.stop(grace: .zero)] }
         runner.upgrade()
-        runner.say(.stopped)
+        runner.sendEvent(.stopped)
         try await requireEventually { runner.started == [order.grant.run] }
         #expect(await link.mismatch == nil)
         await link.close()
@@ -126,15 +126,15 @@ final class RunnerLagTests: Sendable {
         let address = MessageAddress(channel: "(sendmail)", recipient: "root")
         let mail = Message(key: ["k"], tenant: "t", to: address, MessageDocument(), at: .epoch)
         async let attempt = link.deliver(MessageDelivery(mail, by: .sendmail))
-        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        try await requireEventually { runner.received == [.stop(grace: .zero)] }
         runner.upgrade()
-        runner.say(.stopped)
-        try await requireEventually { runner.heard.count == 2 }
-        guard case .deliver(let number, _) = runner.heard[1] else {
-            Issue.record("it has heard \(runner.heard)")
+        runner.sendEvent(.stopped)
+        try await requireEventually { runner.received.count == 2 }
+        guard case .deliver(let number, _) = runner.received[1] else {
+            Issue.record("it has heard \(runner.received)")
             return
         }
-        runner.say(.tried(number, Attempt(.sent, "")))
+        runner.sendEvent(.tried(number, Attempt(.sent, "")))
         #expect(await attempt.outcome == .sent)
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
         await link.close()

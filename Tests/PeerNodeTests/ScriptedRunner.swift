@@ -8,7 +8,7 @@ import Vocabulary
 final class ScriptedRunner: Sendable {
     private struct State {
         var channel: LineChannel?
-        var heard: [RunnerRequest] = []
+        var received: [RunnerRequest] = []
         var words: ProtocolVersions
         var answersNextQuestion = false
     }
@@ -17,9 +17,9 @@ final class ScriptedRunner: Sendable {
     private let loop: EventLoop
 
     /// All but greetings, in order.
-    var heard: [RunnerRequest] { state.withLock(\.heard) }
+    var received: [RunnerRequest] { state.withLock(\.received) }
     var started: [RunID] {
-        heard.flatMap { request in
+        received.flatMap { request in
             if case .startBatch(let batch) = request { return batch.orders.map(\.grant.run) }
             return if case .start(let order) = request { [order.grant.run] } else { [] }
         }
@@ -27,7 +27,7 @@ final class ScriptedRunner: Sendable {
 
     /// The numbers of the pings that it has heard.
     var questions: [Int64] {
-        heard.compactMap { if case .ping(let number) = $0 { number } else { nil } }
+        received.compactMap { if case .ping(let number) = $0 { number } else { nil } }
     }
 
     init(
@@ -54,7 +54,7 @@ final class ScriptedRunner: Sendable {
         }
     }
 
-    func say(_ news: RunnerEvent) { send(news.line) }
+    func sendEvent(_ news: RunnerEvent) { send(news.line) }
 
     func send(_ line: [UInt8]) {
         loop.call { [self] in state.withLock(\.channel)?.send(line) }
@@ -74,10 +74,10 @@ final class ScriptedRunner: Sendable {
         if case .ping(let number) = request,
             state.withLock({ exchange(&$0.answersNextQuestion, with: false) })
         {
-            say(.callback(number, isKnown: false))
+            sendEvent(.callback(number, isKnown: false))
         }
-        guard case .hello = request else { return state.withLock { $0.heard.append(request) } }
-        say(.hello(state.withLock(\.words)))
-        say(.ready)
+        guard case .hello = request else { return state.withLock { $0.received.append(request) } }
+        sendEvent(.hello(state.withLock(\.words)))
+        sendEvent(.ready)
     }
 }

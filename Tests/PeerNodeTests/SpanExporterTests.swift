@@ -9,7 +9,7 @@ import Vocabulary
 @testable import PeerNode
 
 /// Store and collector of one exporter.
-private final class Surroundings: Sendable {
+private final class ExporterFixture: Sendable {
     let reads = Mutex(0)
     /// `nil`: the collector is away.
     let answer = Mutex<(status: Int, body: String)?>(nil)
@@ -49,7 +49,7 @@ private final class Surroundings: Sendable {
 }
 
 @Suite struct `The exporter of spans` {
-    private let world = Surroundings()
+    private let world = ExporterFixture()
 
     @Test func `keeps what a collector cannot take now, and reads each record once`() async {
         let exporter = world.exporter()

@@ -124,7 +124,7 @@ import Vocabulary
         let pipe = Pipe()
         let descriptor = pipe.fileHandleForReading.fileDescriptor
         let isRead = Mutex(false)
-        let again = Again(loop) { !isRead.withLock(\.self) }
+        let again = RepeatingCallback(loop) { !isRead.withLock(\.self) }
         loop.watch(descriptor) {
             isRead.withLock { $0 = true }
             loop.unwatch(descriptor)
@@ -138,7 +138,7 @@ import Vocabulary
 }
 
 /// Calls itself on a loop for as long as a condition holds.
-private final class Again: Sendable {
+private final class RepeatingCallback: Sendable {
     let isOver = Mutex(false)
     private let loop: EventLoop
     private let condition: @Sendable () -> Bool

@@ -11,16 +11,18 @@ import Testing
         let (near, far) = try Socket.pair()
         let sender = LineChannel(far, on: loop)
         let receiver = LineChannel(near, on: loop)
-        let heard = Mutex<[[UInt8]]>([])
+        let receivedLines = Mutex<[[UInt8]]>([])
         await loop.run {
-            receiver.start { if case .line(let line) = $0 { heard.withLock { $0.append(line) } } }
+            receiver.start {
+                if case .line(let line) = $0 { receivedLines.withLock { $0.append(line) } }
+            }
             sender.sendBatched([1])
             sender.send([2])
             sender.sendBatched([3])
             if isClosed { sender.close() }
         }
-        try await requireEventually { heard.withLock { $0.count == 3 } }
-        #expect(heard.withLock { $0 } == [[1], [2], [3]])
+        try await requireEventually { receivedLines.withLock { $0.count == 3 } }
+        #expect(receivedLines.withLock { $0 } == [[1], [2], [3]])
         loop.call { receiver.close() }
     }
 }

@@ -40,8 +40,8 @@ import Vocabulary
         )
     }
 
-    private static let sound = cluster([member("m1", "master", offset: 0), member("n1")])
-    private static let ill = cluster([
+    private static let healthyCluster = cluster([member("m1", "master", offset: 0), member("n1")])
+    private static let unhealthyCluster = cluster([
         member("m1", "master", offset: 0),
         member("n1", isDraining: true),
         member(
@@ -63,23 +63,27 @@ import Vocabulary
     @Test func `cluster status tells what is wrong, and its exit code that something is`()
         async throws
     {
-        let well = FakeWorld(answer: Canned.routes(["GET /v1/cluster/members": Self.sound]))
+        let well = FakeWorld(
+            answer: Canned.routes(["GET /v1/cluster/members": Self.healthyCluster])
+        )
         #expect(await well.rota("cluster", "status") == .done)
         #expect(await well.rota("cluster", "status", "-o", "name") == .done)
         #expect(await well.rota("cluster", "status", "-o", "json") == .done)
-        let ill = FakeWorld(answer: Canned.routes(["GET /v1/cluster/members": Self.ill]))
-        #expect(await ill.rota("cluster", "status") == .failed)
-        #expect(await ill.rota("cluster", "status", "-o", "wide") == .failed)
-        #expect(await ill.rota("cluster", "status", "-o", "json") == .failed)
+        let unhealthyCluster = FakeWorld(
+            answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
+        )
+        #expect(await unhealthyCluster.rota("cluster", "status") == .failed)
+        #expect(await unhealthyCluster.rota("cluster", "status", "-o", "wide") == .failed)
+        #expect(await unhealthyCluster.rota("cluster", "status", "-o", "json") == .failed)
         #expect(await FakeWorld().rota("cluster", "status") == .unreachable)
-        try expectGolden(well.transcript + ill.transcript, named: "cluster-status.txt")
+        try expectGolden(well.transcript + unhealthyCluster.transcript, named: "cluster-status.txt")
     }
 
     @Test func `cluster status finds a trouble on a later page`() async {
         let fake = FakeWorld(
             answer: Canned.routes([
                 "GET /v1/cluster/members": Canned.json(#"{"items":[{"name":"a1"}],"next":"a1"}"#),
-                "GET /v1/cluster/members?cursor=a1": Self.ill,
+                "GET /v1/cluster/members?cursor=a1": Self.unhealthyCluster,
             ])
         )
         #expect(await fake.rota("cluster", "status", "-o", "name") == .failed)
@@ -90,7 +94,7 @@ import Vocabulary
         let fake = FakeWorld(
             environment: ["TERM": "xterm"],
             terminals: [.output],
-            answer: Canned.routes(["GET /v1/cluster/members": Self.ill])
+            answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
         )
         await fake.rota("cluster", "status", "-o", "wide")
         await fake.rota("cluster", "status")

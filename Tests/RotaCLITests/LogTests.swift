@@ -9,7 +9,7 @@ import Vocabulary
     private let id = Canned.runID
 
     /// A master that fails `failures` times from the call number `first` on.
-    private final class Trouble: Sendable {
+    private final class FlakyMaster: Sendable {
         private let number = Mutex(0)
         let calls: Range<Int>
         let failure: @Sendable () throws(APITransportError) -> ClientResponse
@@ -41,7 +41,7 @@ import Vocabulary
     )
 
     private func following(
-        _ trouble: Trouble,
+        _ trouble: FlakyMaster,
         run: String = "succeeded",
         chunks: [[String]]
     ) -> FakeWorld {
@@ -78,7 +78,7 @@ import Vocabulary
     }
 
     @Test func `the time for waiting ends a stream that stays open`() async {
-        let none = Trouble(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
+        let none = FlakyMaster(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
         let fake = following(none, run: "running", chunks: [[Self.line(0, "one"), "HANG"]])
         let code = await fake.rota("job", "run", "etl", "--follow", "--timeout", "5s")
         #expect(code == .timedOut)
@@ -89,7 +89,7 @@ import Vocabulary
 
     @Test func `a log is taken up again once its master is back`() async {
         for status in [0, 503] {
-            let trouble = Trouble(calls: 1..<4) { () throws(APITransportError) in
+            let trouble = FlakyMaster(calls: 1..<4) { () throws(APITransportError) in
                 guard status > 0 else { throw .unreachable("refused") }
                 return Canned.problem(status, "Starting")
             }
@@ -99,7 +99,7 @@ import Vocabulary
             let fake = following(trouble, chunks: chunks)
             #expect(await fake.rota("job", "run", "etl", "--follow") == .done, "\(status)")
             #expect(fake.output == "one\ntwo\n")
-            let again = Trouble(calls: 1..<4, trouble.failure)
+            let again = FlakyMaster(calls: 1..<4, trouble.failure)
             let logs = following(again, chunks: chunks)
             #expect(await logs.rota("run", "logs", id, "-f") == .done, "\(status)")
             #expect(logs.output == "one\ntwo\n")
@@ -107,13 +107,13 @@ import Vocabulary
     }
 
     @Test func `a master that was never reached is given up at once, a lost one in time`() async {
-        let never = Trouble(calls: 0..<1_000) { () throws(APITransportError) in
+        let never = FlakyMaster(calls: 0..<1_000) { () throws(APITransportError) in
             throw .unreachable("refused")
         }
         let fake = following(never, chunks: [])
         #expect(await fake.rota("run", "logs", id, "-f") == .unreachable)
         #expect(fake.calls.count == 1)
-        let lost = Trouble(calls: 1..<1_000, never.failure)
+        let lost = FlakyMaster(calls: 1..<1_000, never.failure)
         let other = following(lost, chunks: [[Self.line(0, "one"), "CUT"]])
         #expect(await other.rota("run", "logs", id, "-f") == .unreachable)
         #expect((50...70).contains(other.calls.count))
@@ -136,7 +136,7 @@ import Vocabulary
     @Test func `waiting for the end outlives a master's restart, but not its own time`() async {
         let (pendingStart, id) = (pendingStart, id)
         let running = Canned.json(Canned.list(Canned.run("running")))
-        func waiting(_ trouble: Trouble) -> FakeWorld {
+        func waiting(_ trouble: FlakyMaster) -> FakeWorld {
             FakeWorld(answer: { call throws(APITransportError) in
                 if call.method == "POST" { return pendingStart }
                 guard call.url.contains("/v1/runs/\(id)") else { return running }
@@ -148,12 +148,12 @@ import Vocabulary
         let refusal: @Sendable () throws(APITransportError) -> ClientResponse = {
             () throws(APITransportError) in throw .unreachable("refused")
         }
-        let short = waiting(Trouble(calls: 0..<3, refusal))
+        let short = waiting(FlakyMaster(calls: 0..<3, refusal))
         #expect(await short.rota("job", "run", "etl", "--wait") == .done)
-        let bounded = waiting(Trouble(calls: 0..<1_000, refusal))
+        let bounded = waiting(FlakyMaster(calls: 0..<1_000, refusal))
         #expect(await bounded.rota("job", "run", "etl", "--wait", "--timeout", "9s") == .timedOut)
         #expect(bounded.state.withLock { $0.waited } <= .seconds(9))
-        let long = waiting(Trouble(calls: 0..<1_000, refusal))
+        let long = waiting(FlakyMaster(calls: 0..<1_000, refusal))
         #expect(await long.rota("job", "run", "etl", "--wait") == .unreachable)
     }
 

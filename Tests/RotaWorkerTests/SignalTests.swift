@@ -10,12 +10,12 @@ import Testing
     @Test func `stop it each time that it runs`() async {
         await #expect(processExitsWith: .success) {
             for number in [SIGTERM, SIGINT, SIGTERM] {
-                let heard = Atomic(false)
+                let wasSignalled = Atomic(false)
                 let listener = StopSignals([SIGTERM, SIGINT]) {
-                    heard.store(true, ordering: .relaxed)
+                    wasSignalled.store(true, ordering: .relaxed)
                 }
                 kill(getpid(), number)
-                try await requireEventually { heard.load(ordering: .relaxed) }
+                try await requireEventually { wasSignalled.load(ordering: .relaxed) }
                 listener.end()
             }
         }
@@ -25,12 +25,14 @@ import Testing
         await #expect(processExitsWith: .signal(SIGTERM)) {
             signal(SIGINT, SIG_IGN)
             signal(SIGTERM, SIG_DFL)
-            let heard = Atomic(false)
+            let wasSignalled = Atomic(false)
             let first = StopSignals([SIGTERM, SIGINT]) {}
-            let second = StopSignals([SIGTERM, SIGINT]) { heard.store(true, ordering: .relaxed) }
+            let second = StopSignals([SIGTERM, SIGINT]) {
+                wasSignalled.store(true, ordering: .relaxed)
+            }
             first.end()
             kill(getpid(), SIGINT)
-            try await requireEventually { heard.load(ordering: .relaxed) }
+            try await requireEventually { wasSignalled.load(ordering: .relaxed) }
             second.end()
             StopSignals.unblocking([SIGTERM, SIGINT]) {
                 raise(SIGINT)

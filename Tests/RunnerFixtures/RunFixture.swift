@@ -30,7 +30,7 @@ package final class RunFixture: Sendable {
         folder: String? = nil,
         snapshot: @escaping @Sendable () -> ProcessSnapshot = { ProcessSnapshot() },
         orphans: @escaping @Sendable () -> ProcessSnapshot = { .forLeftovers() },
-        also hear: @escaping @Sendable (RunReport) -> Void = { _ in }
+        also onReport: @escaping @Sendable (RunReport) -> Void = { _ in }
     ) throws {
         var host = host
         host.sqlProgram = try Repository.programs().appending(path: "rota-node").path
@@ -50,7 +50,7 @@ package final class RunFixture: Sendable {
             log: DaemonLog(name: "test", minimumLevel: .error)
         ) { report in
             received.add(report)
-            hear(report)
+            onReport(report)
         }
         let isTrusted = DispatchSemaphore(value: 0)
         loop.call { [manager] in

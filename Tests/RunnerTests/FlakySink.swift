@@ -7,7 +7,7 @@ import Vocabulary
 
 /// Keeps logs in memory, and refuses what it is told to refuse.
 final class FlakySink: LogSink {
-    enum Mood: Sendable {
+    enum Availability: Sendable {
         case well
         /// Nothing is done.
         case away
@@ -19,17 +19,17 @@ final class FlakySink: LogSink {
 
     let logs = InMemoryLogSink()
     let isShared: Bool
-    private let state: Mutex<Mood>
+    private let state: Mutex<Availability>
     private let appends = Mutex(0)
     private let batches = Mutex<[Int]>([])
     private let notes = Mutex(0)
 
-    init(_ mood: Mood = .well, isShared: Bool = false) {
+    init(_ availability: Availability = .well, isShared: Bool = false) {
         self.isShared = isShared
-        state = Mutex(mood)
+        state = Mutex(availability)
     }
 
-    var mood: Mood {
+    var availability: Availability {
         get { state.withLock { $0 } }
         set { state.withLock { $0 = newValue } }
     }
@@ -50,8 +50,8 @@ final class FlakySink: LogSink {
         try refuse(.mute)
     }
 
-    private func refuse(_ moods: Mood...) throws(LogError) {
-        if moods.contains(mood) { throw .unavailable("test") }
+    private func refuse(_ moods: Availability...) throws(LogError) {
+        if moods.contains(availability) { throw .unavailable("test") }
     }
 
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {

@@ -30,17 +30,17 @@ import Vocabulary
             $0.body = #"{"run": "{{run}}", "n": {{attempt}}, "f": {{fence}}, "s": "{{shard}}"}"#
             $0.credentials = .basic(user: "me", password: "{{secret.KEY}}")
         }
-        let trial = HTTPTrial(post, http, secrets: ["KEY": "open{{job}}"])
-        #expect(try await trial.ending() == .exit(.httpStatus(200)))
+        let httpRun = HTTPRunFixture(post, http, secrets: ["KEY": "open{{job}}"])
+        #expect(try await httpRun.ending() == .exit(.httpStatus(200)))
         let call = try #require(http.calls.first)
         #expect(
             String(decoding: call.body, as: UTF8.self)
-                == #"{"run": "\#(trial.order.grant.run)", "n": 2, "f": 41, "s": "1/1"}"#
+                == #"{"run": "\#(httpRun.order.grant.run)", "n": 2, "f": 41, "s": "1/1"}"#
         )
         // What a secret holds is no template.
         #expect(call.header("X-Key") == "k open{{job}}")
         #expect(call.header("Authorization") == "Basic bWU6b3Blbnt7am9ifX0=")
-        let missing = HTTPTrial(post, http)
+        let missing = HTTPRunFixture(post, http)
         #expect(
             try await missing.ending() == .failed("{{secret.KEY}} has no value on this node")
         )
@@ -54,7 +54,7 @@ import Vocabulary
             $0.credentials = .bearer(token: "t")
             $0.fallbacks = ["https://b.example/", "https://c.example:8443", "https://d.example"]
         }
-        #expect(try await HTTPTrial(post, http).ending() == .exit(.httpStatus(503)))
+        #expect(try await HTTPRunFixture(post, http).ending() == .exit(.httpStatus(503)))
         #expect(http.calls.dropFirst().map(\.url) == ["https://b.example/x/nightly?a", reached])
         #expect(http.calls.allSatisfy { $0.header("Authorization") == "Bearer t" })
         #expect(http.calls.allSatisfy { $0.needsNewConnection })
@@ -91,7 +91,7 @@ import Vocabulary
     @Test func `no other address gets a request that one has redirected`() async throws {
         let http = RoutedHTTP(["https://a.example/1": (302, "/gone")])
         let get = task("https://a.example/1") { $0.fallbacks = ["https://b.example"] }
-        _ = try await HTTPTrial(get, http).ending()
+        _ = try await HTTPRunFixture(get, http).ending()
         #expect(http.calls.map(\.url) == ["https://a.example/1", "https://a.example/gone"])
     }
 
@@ -104,7 +104,7 @@ import Vocabulary
             $0.credentials = .bearer(token: "t")
             $0.files.certificate = "/c.pem"
         }
-        #expect(try await HTTPTrial(get, http).ending() == .exit(.httpStatus(200)))
+        #expect(try await HTTPRunFixture(get, http).ending() == .exit(.httpStatus(200)))
         let call = try #require(http.calls.last)
         #expect(http.calls.count == 2)
         #expect(call.header("X-Key") == "s" && call.header("Authorization") == "Bearer t")
@@ -123,7 +123,7 @@ import Vocabulary
             $0.files.certificate = "/c.pem"
             $0.files.key = "/k.pem"
         }
-        #expect(try await HTTPTrial(get, http).ending() == .exit(.httpStatus(200)))
+        #expect(try await HTTPRunFixture(get, http).ending() == .exit(.httpStatus(200)))
         let call = try #require(http.calls.last)
         #expect(call.header("X-Key") == nil && call.header("Cookie") == nil)
         #expect(call.header("Authorization") == nil && call.header("Rota-Fence") == "41")
@@ -149,7 +149,7 @@ import Vocabulary
                 $0.body = "b"
                 $0.redirectLimit = 3
             }
-            guard case .judged(_, let why?) = try await HTTPTrial(post, http).ending() else {
+            guard case .judged(_, let why?) = try await HTTPRunFixture(post, http).ending() else {
                 Issue.record("\(path) was followed")
                 continue
             }
@@ -161,26 +161,28 @@ import Vocabulary
             $0.body = "b"
             $0.redirectLimit = 3
         }
-        #expect(try await HTTPTrial(see, http).ending() == .exit(.httpStatus(200)))
+        #expect(try await HTTPRunFixture(see, http).ending() == .exit(.httpStatus(200)))
         #expect(http.calls.last?.method == "GET" && http.calls.last?.body.isEmpty == true)
         // Without a word about redirects, a request with effects follows none.
         let plain = task("https://a.example/see") { $0.method = "POST" }
-        #expect(try await HTTPTrial(plain, http).ending() == .exit(.httpStatus(303)))
+        #expect(try await HTTPRunFixture(plain, http).ending() == .exit(.httpStatus(303)))
     }
 
     @Test func `success can depend on the status and on what the body says`() async throws {
         let http = RoutedHTTP(["http://a/": (200, "")], body: #"{"status": "degraded"}"#)
         let ready = task("http://a/") { $0.expectedBody = #""status": "(ready|up)""# }
-        guard case .judged(.httpStatus(200), let why?) = try await HTTPTrial(ready, http).ending()
+        guard
+            case .judged(.httpStatus(200), let why?) = try await HTTPRunFixture(ready, http)
+                .ending()
         else {
             Issue.record("a degraded service was taken for a ready one")
             return
         }
         #expect(why.contains("expect_body"))
         let either = task("http://a/") { $0.expectedBody = "ready|degraded" }
-        let trial = HTTPTrial(either, http)
-        #expect(try await trial.ending() == .exit(.httpStatus(200)))
-        #expect(trial.notes.first?.hasPrefix("HTTP 200, 22 bytes, ") == true)
+        let httpRun = HTTPRunFixture(either, http)
+        #expect(try await httpRun.ending() == .exit(.httpStatus(200)))
+        #expect(httpRun.notes.first?.hasPrefix("HTTP 200, 22 bytes, ") == true)
     }
 
     @Test func `only the variables that a task names are computed`() throws {
@@ -216,45 +218,45 @@ extension HTTPRunnerTests {
             (CallbackOutcome(succeeded: true), nil),
             (CallbackOutcome(succeeded: false, message: "no\nspace"), "failure: no space"),
         ] as [(CallbackOutcome, String?)] {
-            let trial = HTTPTrial(asynchronous(), http, callback: Self.here)
-            try await requireEventually { !trial.notes.isEmpty }
+            let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+            try await requireEventually { !httpRun.notes.isEmpty }
             #expect(http.calls.last?.header("Rota-Callback") == Self.here.url)
-            #expect(!trial.runner.callback(token: "abd", outcome: outcome))
-            #expect(!trial.runner.callback(token: "", outcome: outcome))
-            #expect(trial.isUnderWay)
-            #expect(trial.runner.callback(token: "abc", outcome: outcome))
-            guard case .judged(.httpStatus(202), let said) = try await trial.ending() else {
+            #expect(!httpRun.runner.callback(token: "abd", outcome: outcome))
+            #expect(!httpRun.runner.callback(token: "", outcome: outcome))
+            #expect(httpRun.isUnderWay)
+            #expect(httpRun.runner.callback(token: "abc", outcome: outcome))
+            guard case .judged(.httpStatus(202), let said) = try await httpRun.ending() else {
                 Issue.record("the callback did not end it")
                 return
             }
             #expect(said?.contains(why ?? "?") == (why == nil ? nil : true))
             // A second word is taken and changes nothing.
-            #expect(trial.runner.callback(token: "abc", outcome: .init(succeeded: true)))
+            #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
         }
     }
 
     @Test func `a word that is quicker than the answer counts`() async throws {
         let http = RoutedHTTP(["https://a.example/start": (202, "")], isHeld: true)
-        let trial = HTTPTrial(asynchronous(), http, callback: Self.here)
-        #expect(trial.runner.callback(token: "abc", outcome: .init(succeeded: true)))
+        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+        #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
         http.letGo()
-        #expect(try await trial.ending() == .judged(.httpStatus(202), failure: nil))
+        #expect(try await httpRun.ending() == .judged(.httpStatus(202), failure: nil))
     }
 
     @Test func `a kill tells the server that does the work, if it said where`() async throws {
         let http = RoutedHTTP(["https://a.example/start": (202, "/jobs/7")])
-        let trial = HTTPTrial(asynchronous(), http, callback: Self.here)
-        try await requireEventually { !trial.notes.isEmpty }
-        trial.loop.call { trial.runner.end(.terminate, in: ProcessSnapshot()) }
+        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+        try await requireEventually { !httpRun.notes.isEmpty }
+        httpRun.loop.call { httpRun.runner.end(.terminate, in: ProcessSnapshot()) }
         #expect(
-            try await trial.ending() == .abandoned("its server was asked to cancel it: HTTP 204")
+            try await httpRun.ending() == .abandoned("its server was asked to cancel it: HTTP 204")
         )
         let call = try #require(http.calls.last)
         #expect(call.method == "DELETE" && call.url == "https://a.example/jobs/7")
         #expect(call.header("Authorization") == "Bearer t")
         #expect(call.header("Rota-Callback") == nil)
         let away = RoutedHTTP(["https://a.example/start": (202, "https://b.example/jobs/7")])
-        let other = HTTPTrial(asynchronous(), away, callback: Self.here)
+        let other = HTTPRunFixture(asynchronous(), away, callback: Self.here)
         try await requireEventually { !other.notes.isEmpty }
         other.loop.call { other.runner.end(.terminate, in: ProcessSnapshot()) }
         _ = try await other.ending()
@@ -278,7 +280,7 @@ extension HTTPRunnerTests {
 }
 
 /// One runner with what it says.
-private final class HTTPTrial: Sendable {
+private final class HTTPRunFixture: Sendable {
     let loop = EventLoop(name: "trial")
     let order: RunOrder
     let runner: HTTPRun

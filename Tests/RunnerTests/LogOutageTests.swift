@@ -22,9 +22,9 @@ struct LogOutageTests {
         }
     }
 
-    @Test(arguments: [FlakySink.Mood.away, .mute])
+    @Test(arguments: [FlakySink.Availability.away, .mute])
     func `what is printed while the store is away is there once, in order`(
-        _ mood: FlakySink.Mood
+        _ availability: FlakySink.Availability
     ) async throws {
         let world = try RunFixture(sink: sink)
         let file = world.folder + "/go"
@@ -33,12 +33,12 @@ struct LogOutageTests {
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 7
         }
-        sink.mood = mood
+        sink.availability = availability
         try Data().write(to: URL(filePath: file))
         #expect(try await world.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
         #expect(await world.manager.hasFailedAppend)
-        sink.mood = .well
+        sink.availability = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
         #expect(try await world.log(of: order) == expected)
     }
@@ -46,11 +46,11 @@ struct LogOutageTests {
     @Test func `of too much output head and tail are kept, and the run is not held up`()
         async throws
     {
-        sink.mood = .away
+        sink.availability = .away
         let world = try RunFixture(sink: sink)
         let order = RunOrder.shell("seq 1 700000; echo end") { $0.keep.logBytes = 64 << 20 }
         #expect(try await world.run(order).state == .succeeded)
-        sink.mood = .well
+        sink.availability = .well
         let lines = try await world.log(of: order)
         #expect(lines.prefix(3) == ["out 1", "out 2", "out 3"])
         #expect(lines.suffix(2) == ["out 700000", "out end"])
@@ -65,7 +65,7 @@ struct LogOutageTests {
     @Test func `a log that cannot be closed is closed later, and its run not forgotten before`()
         async throws
     {
-        sink.mood = .unclosing
+        sink.availability = .unclosing
         let world = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         #expect(try await world.run(order).state == .succeeded)
@@ -74,7 +74,7 @@ struct LogOutageTests {
         }
         #expect(await world.manager.isWriting)
         #expect(world.journal == [order.grant.run.text])
-        sink.mood = .well
+        sink.availability = .well
         #expect(try await world.log(of: order) == ["out a"])
         try await requireEventually { world.journal.isEmpty }
     }
@@ -82,7 +82,7 @@ struct LogOutageTests {
     @Test func `a log that a runner reported and did not close is closed by the next`()
         async throws
     {
-        sink.mood = .unclosing
+        sink.availability = .unclosing
         let first = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         _ = try await first.run(order)

@@ -9,7 +9,7 @@ import Testing
 /// Its last answer is `EHLO-NAME SENDER RECIPIENT clear`, or `… encrypted`.
 final class MailServer: Sendable {
     /// What it does about encryption.
-    enum Manner: String {
+    enum EncryptionMode: String {
         case offersNone, offers, fromTheStart
         /// It offers STARTTLS, agrees to it, and hangs up.
         case breaksHandshake
@@ -64,15 +64,15 @@ final class MailServer: Sendable {
     let url: String
     private let child: TestChild
 
-    init(_ manner: Manner, certifiedBy authority: PrivateAuthority) async throws {
+    init(_ encryptionMode: EncryptionMode, certifiedBy authority: PrivateAuthority) async throws {
         let files = ["server.pem", "server.key"].map(authority.file)
         let child = try await TestChild.start(
-            ["/usr/bin/env", "python3", "-c", Self.program, manner.rawValue] + files
+            ["/usr/bin/env", "python3", "-c", Self.program, encryptionMode.rawValue] + files
         )
         let greeting = /PORT (\d+)\n/
         try await requireEventually { child.output.out.contains(greeting) || !child.isRunning }
         let port = try #require(child.output.out.firstMatch(of: greeting)?.1, "\(child.output.err)")
-        url = "\(manner == .fromTheStart ? "smtps" : "smtp")://127.0.0.1:\(port)"
+        url = "\(encryptionMode == .fromTheStart ? "smtps" : "smtp")://127.0.0.1:\(port)"
         self.child = child
     }
 

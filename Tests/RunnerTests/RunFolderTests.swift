@@ -191,12 +191,12 @@ import Vocabulary
     @Test func `is all that the next life removes from the shelf`() async throws {
         let world = try world()
         let left = try folders(of: world).make(with: [], for: .own)
-        let shelf = URL(filePath: left.path).deletingLastPathComponent().path
-        try FileStore.makeFolder(shelf + "/other")
+        let parentFolder = URL(filePath: left.path).deletingLastPathComponent().path
+        try FileStore.makeFolder(parentFolder + "/other")
         let next = folders(of: world)
         next.removeLeftovers()
         try await requireEventually { !next.isRemoving }
-        #expect(FileStore.names(in: shelf) == ["other"])
+        #expect(FileStore.names(in: parentFolder) == ["other"])
         withExtendedLifetime(world) {}
     }
 
@@ -204,21 +204,21 @@ import Vocabulary
     func `is forgotten once a file or a link has the name of its shelf`(isLink: Bool) async throws {
         let world = try world()
         let left = try folders(of: world).make(with: [], for: .own)
-        let shelf = URL(filePath: left.path).deletingLastPathComponent().path
-        try FileManager.default.moveItem(atPath: shelf, toPath: shelf + "-moved")
+        let parentFolder = URL(filePath: left.path).deletingLastPathComponent().path
+        try FileManager.default.moveItem(atPath: parentFolder, toPath: parentFolder + "-moved")
         if isLink {
             try FileManager.default.createSymbolicLink(
-                atPath: shelf,
-                withDestinationPath: shelf + "-moved"
+                atPath: parentFolder,
+                withDestinationPath: parentFolder + "-moved"
             )
         } else {
-            try FileStore.rewrite(shelf, with: [])
+            try FileStore.rewrite(parentFolder, with: [])
         }
         let next = folders(of: world)
         next.removeLeftovers()
         try await requireEventually { !next.isRemoving }
         #expect(FileStore.names(in: world.folder + "/run-folders") == [])
-        #expect(FileStore.names(in: shelf + "-moved")?.count == 1)
+        #expect(FileStore.names(in: parentFolder + "-moved")?.count == 1)
     }
 
     @Test(.needsRoot, arguments: [false, true])
@@ -237,12 +237,12 @@ import Vocabulary
 
     @Test func `is not made behind a link that has taken the name of its shelf`() async throws {
         let world = try world()
-        let shelf = try #require(
+        let parentFolder = try #require(
             try await printed(by: order("dirname $ROTA_FILES"), in: world).first
         )
         try await requireNothingLeft(by: world)
-        try FileManager.default.createSymbolicLink(atPath: shelf, withDestinationPath: place)
-        #expect(try await printed(by: order("dirname $ROTA_FILES"), in: world) != [shelf])
+        try FileManager.default.createSymbolicLink(atPath: parentFolder, withDestinationPath: place)
+        #expect(try await printed(by: order("dirname $ROTA_FILES"), in: world) != [parentFolder])
         try await requireEventually { FileStore.names(in: place)?.count == 1 }
         withExtendedLifetime(world) {}
     }

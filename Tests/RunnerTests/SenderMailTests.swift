@@ -14,10 +14,10 @@ import Vocabulary
 
     private func send(
         to recipient: String = "ada@x.example",
-        at manner: MailServer.Manner,
+        at encryptionMode: MailServer.EncryptionMode,
         with fields: [String: Value] = [:]
     ) async throws -> Attempt {
-        let server = try await MailServer(manner, certifiedBy: authority)
+        let server = try await MailServer(encryptionMode, certifiedBy: authority)
         defer { withExtendedLifetime(server) {} }
         let spec: Value = ["type": "mail", "url": .string(server.url), "from": "rota@x.example"]
         return try await MessageDelivery(to: recipient, by: spec.with(fields)).tried()
@@ -42,10 +42,10 @@ import Vocabulary
     func `goes in clear where the offer is not kept, unless TLS is demanded`(
         word: String
     ) async throws {
-        let manner = try #require(MailServer.Manner(rawValue: word))
+        let encryptionMode = try #require(MailServer.EncryptionMode(rawValue: word))
         let wanted = "unencrypted, because STARTTLS failed: \(Self.envelope) clear"
-        #expect(try await send(at: manner) == Attempt(.sent, wanted))
-        #expect(try await send(at: manner, with: ["starttls": true]).outcome == .later)
+        #expect(try await send(at: encryptionMode) == Attempt(.sent, wanted))
+        #expect(try await send(at: encryptionMode, with: ["starttls": true]).outcome == .later)
     }
 
     @Test func `is not repeated in clear once it is put off, or may have arrived`() async throws {
@@ -58,11 +58,14 @@ import Vocabulary
     @Test(arguments: ["offers", "fromTheStart"])
     func `that has to be encrypted goes only to a server that is trusted`(word: String) async throws
     {
-        let manner = try #require(MailServer.Manner(rawValue: word))
-        let refused = try await send(at: manner, with: manner == .offers ? ["starttls": true] : [:])
+        let encryptionMode = try #require(MailServer.EncryptionMode(rawValue: word))
+        let refused = try await send(
+            at: encryptionMode,
+            with: encryptionMode == .offers ? ["starttls": true] : [:]
+        )
         #expect(refused.outcome == .later && refused.response.contains("is not trusted"))
         let own = try await send(
-            at: manner,
+            at: encryptionMode,
             with: ["authorities": .string(authority.file("ca.pem"))]
         )
         #expect(own == Attempt(.sent, Self.envelope + " encrypted"))

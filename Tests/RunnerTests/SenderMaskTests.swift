@@ -13,12 +13,12 @@ import Vocabulary
 
 /// What a test of a channel leaves in the log of messages, which readers see.
 @Suite(.tags(.integration)) final class SenderMaskTests {
-    private final class Seen: Sendable {
+    private final class RecordedRequests: Sendable {
         let value = Mutex<String?>(nil)
     }
 
     /// Those of the last request.
-    private let credentials = Seen()
+    private let credentials = RecordedRequests()
     private let folder = NSTemporaryDirectory() + "secrets-" + UUID().uuidString
     /// Repeats the path and the credentials of each request.
     private let server: HTTPServer

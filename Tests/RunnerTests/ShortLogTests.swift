@@ -139,14 +139,14 @@ import Vocabulary
         #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
     }
 
-    @Test(arguments: [FlakySink.Mood.away, .mute])
-    func `comes once when the sink is back`(mood: FlakySink.Mood) async throws {
-        let sink = FlakySink(mood)
+    @Test(arguments: [FlakySink.Availability.away, .mute])
+    func `comes once when the sink is back`(availability: FlakySink.Availability) async throws {
+        let sink = FlakySink(availability)
         let world = try RunFixture(sink: sink)
         let order = await refuse(1, in: world.manager)[0]
         _ = try await world.report(of: order)
         #expect(await world.manager.isSinkDegraded)
-        sink.mood = .well
+        sink.availability = .well
         #expect(try await world.log(of: order).count == 1)
         try await requireEventually { world.journal.isEmpty }
     }

@@ -18,7 +18,7 @@ import Workers
         await fixture.manager.start(order)
     }
 
-    private func say(
+    private func sendReport(
         _ state: String,
         _ text: String = "",
         to life: RunFixture? = nil
@@ -42,9 +42,11 @@ import Workers
     }
 
     @Test func `ends once, with its results, however often the end is sent`() async throws {
-        #expect(try await say("started") == ["go": true])
-        #expect(try await say("succeeded", "::set rows=12\n") == ["go": false, "taken": true])
-        #expect(try await say("failed") == ["go": false])
+        #expect(try await sendReport("started") == ["go": true])
+        #expect(
+            try await sendReport("succeeded", "::set rows=12\n") == ["go": false, "taken": true]
+        )
+        #expect(try await sendReport("failed") == ["go": false])
         #expect(try await fixture.report(of: order).results == ["rows": "12"])
         #expect(fixture.reports.map(\.state) == [.succeeded])
     }
@@ -98,21 +100,21 @@ import Workers
     @Test func `goes back if nobody has started it, and cannot be started then`() async throws {
         await fixture.manager.giveBack(order.grant.run)
         #expect(try await fixture.report(of: order).state == .returned)
-        #expect(try await say("started") == ["go": false])
+        #expect(try await sendReport("started") == ["go": false])
     }
 
     @Test func `stays open while its handler ignores a kill`() async throws {
-        _ = try await say("started")
+        _ = try await sendReport("started")
         await fixture.manager.kill(order.kill(grace: .zero))
         await fixture.manager.giveBack(order.grant.run)
-        #expect(try await say("running")?["cancel"] != nil)
+        #expect(try await sendReport("running")?["cancel"] != nil)
         #expect(fixture.reports.isEmpty)
-        _ = try await say("cancelled")
+        _ = try await sendReport("cancelled")
         #expect(try await fixture.report(of: order).state == .killed)
     }
 
     @Test func `stays open after its runner's death until its handler has stopped`() async throws {
-        _ = try await say("started")
+        _ = try await sendReport("started")
         try await requireEventually {
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.lines.isEmpty
                 == false
@@ -120,11 +122,11 @@ import Workers
         let next = try await nextLife()
         #expect(await next.manager.activeOrders.map(\.grant.run) == [order.grant.run])
         await next.manager.giveBack(order.grant.run)
-        let answer = try await say("running", to: next)
+        let answer = try await sendReport("running", to: next)
         #expect(answer?["go"] == true)
         #expect(answer?["cancel"] == "the runner of its node was ended")
         #expect(next.reports.isEmpty)
-        _ = try await say("cancelled", to: next)
+        _ = try await sendReport("cancelled", to: next)
         let report = try await next.report(of: order)
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended; its handler has stopped")
@@ -136,9 +138,9 @@ import Workers
     }
 
     @Test func `that is completed after its runner's death is not lost`() async throws {
-        _ = try await say("started", "::progress 50\n")
+        _ = try await sendReport("started", "::progress 50\n")
         let next = try await nextLife()
-        #expect(try await say("succeeded", "::set rows=12\n", to: next)?["taken"] == true)
+        #expect(try await sendReport("succeeded", "::set rows=12\n", to: next)?["taken"] == true)
         let report = try await next.report(of: order)
         #expect(report.state == .succeeded && report.results == ["rows": "12"])
     }
@@ -147,27 +149,27 @@ import Workers
     func `is no success without the results that have died with its runner`(
         _ text: String
     ) async throws {
-        _ = try await say("started", text)
+        _ = try await sendReport("started", text)
         let next = try await nextLife()
-        #expect(try await say("succeeded", to: next) == ["go": false])
+        #expect(try await sendReport("succeeded", to: next) == ["go": false])
         #expect(try await next.report(of: order).state == .lost)
     }
 
     @Test(arguments: [true, false])
     func `that is killed is no success after its runner's death`(isBefore: Bool) async throws {
-        _ = try await say("started")
+        _ = try await sendReport("started")
         if isBefore { await fixture.manager.kill(order.kill(grace: .seconds(60))) }
-        _ = try await say("running")
+        _ = try await sendReport("running")
         let next = try await nextLife()
         if !isBefore { await next.manager.kill(order.kill(grace: .seconds(60))) }
-        _ = try await say("succeeded", to: next)
+        _ = try await sendReport("succeeded", to: next)
         #expect(try await next.report(of: order).state == .lost)
     }
 
     @Test func `is not begun after its runner's death, nor ordered again`() async throws {
         let next = try await nextLife()
         await next.manager.start(order)
-        #expect(try await say("started", to: next) == ["go": false])
+        #expect(try await sendReport("started", to: next) == ["go": false])
         #expect(next.reports.isEmpty)
     }
 
@@ -197,6 +199,6 @@ import Workers
 
     @Test func `is not begun under a session that is no longer trusted`() async throws {
         await fixture.manager.rely(on: .of(order.session, for: .zero))
-        #expect(try await say("started") == ["go": false])
+        #expect(try await sendReport("started") == ["go": false])
     }
 }

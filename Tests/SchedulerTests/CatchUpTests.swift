@@ -121,7 +121,7 @@ import Vocabulary
 
     // MARK: A day
 
-    private struct Sleeper {
+    private struct SuspendCase {
         let misfire: MisfirePolicy
         var storeLoss = StoreLossPolicy.hold
         var window = Duration.seconds(90_000)
@@ -130,26 +130,26 @@ import Vocabulary
     }
 
     /// Of 24 hourly instants the newest lies 46 minutes back when the nodes wake up.
-    private static let sleepers: [Sleeper] = [
-        Sleeper(misfire: .latest, runs: 1, skips: [.misfire: 23]),
-        Sleeper(misfire: .skip, runs: 0, skips: [.misfire: 24]),
-        Sleeper(misfire: .all(limit: 5), runs: 5, skips: [.limit: 19]),
-        Sleeper(misfire: .all(limit: 100), runs: 24, skips: [:]),
-        Sleeper(
+    private static let suspendCases: [SuspendCase] = [
+        SuspendCase(misfire: .latest, runs: 1, skips: [.misfire: 23]),
+        SuspendCase(misfire: .skip, runs: 0, skips: [.misfire: 24]),
+        SuspendCase(misfire: .all(limit: 5), runs: 5, skips: [.limit: 19]),
+        SuspendCase(misfire: .all(limit: 100), runs: 24, skips: [:]),
+        SuspendCase(
             misfire: .all(limit: 100),
             window: .seconds(7_200),
             runs: 2,
             skips: [.window: 22]
         ),
-        Sleeper(misfire: .latest, window: .seconds(60), runs: 0, skips: [.window: 24]),
-        Sleeper(misfire: .latest, storeLoss: .skip, runs: 0, skips: [.store: 24]),
-        Sleeper(misfire: .all(limit: 100), storeLoss: .skip, runs: 0, skips: [.store: 24]),
+        SuspendCase(misfire: .latest, window: .seconds(60), runs: 0, skips: [.window: 24]),
+        SuspendCase(misfire: .latest, storeLoss: .skip, runs: 0, skips: [.store: 24]),
+        SuspendCase(misfire: .all(limit: 100), storeLoss: .skip, runs: 0, skips: [.store: 24]),
     ]
 
     @Test(arguments: [1, 3])
     func `gives every instant of a day that was slept through its verdict`(_ nodes: Int) {
         var fleet = Fleet(nodes: nodes, seed: 11)
-        for (number, sleeper) in Self.sleepers.enumerated() {
+        for (number, sleeper) in Self.suspendCases.enumerated() {
             fleet.edit(UID("hourly-\(number)"), period: 3_600, isPaused: false) {
                 $0.misfire = sleeper.misfire
                 $0.storeLoss = sleeper.storeLoss
@@ -165,7 +165,7 @@ import Vocabulary
         fleet.run(until: day + 5_000)
         #expect(fleet.starts.isEmpty)
         fleet.run(until: day + 300_000)
-        for (number, sleeper) in Self.sleepers.enumerated() {
+        for (number, sleeper) in Self.suspendCases.enumerated() {
             let row = fleet.store.jobs[UID("hourly-\(number)")]
             let runs = row?.runs.count ?? 0
             var skips: [SkipReason: Int] = [:]

@@ -44,7 +44,7 @@ import Vocabulary
     @Test(.tags(.randomized))
     func `never starts anything twice nor forgets an instant, whatever fails`() async throws {
         for seed in UInt64(0)..<15 {
-            let cluster = try await storm(seed: seed)
+            let cluster = try await runWithFaults(seed: seed)
             let doubles = cluster.starts.filter { $0.value > 1 }
             #expect(doubles.isEmpty, "seed \(seed): \(doubles)")
             try await checkVerdicts(cluster, seed: seed)
@@ -52,13 +52,13 @@ import Vocabulary
     }
 
     @Test func `is the same run under the same seed`() async throws {
-        let (one, other) = (try await storm(seed: 7), try await storm(seed: 7))
+        let (one, other) = (try await runWithFaults(seed: 7), try await runWithFaults(seed: 7))
         #expect(one.trace == other.trace)
         #expect(one.starts == other.starts)
     }
 
     /// Ninety seconds of faults, then thirty of health.
-    private func storm(seed: UInt64) async throws -> Simulation {
+    private func runWithFaults(seed: UInt64) async throws -> Simulation {
         var random = SeededGenerator(seed: seed &* 977)
         var faults = Simulation.Faults()
         faults.refused = .random(in: 0...10, using: &random)

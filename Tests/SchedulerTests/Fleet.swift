@@ -65,13 +65,13 @@ struct Fleet {
     static let zones = ZoneCatalog(load: { _ in nil })
 
     var now: Int64 = 0
-    var store = StoreOfTheFleet()
+    var store = FleetStore()
     var nodes: [Node] = []
     var faults = FleetFaults()
     /// While it lasts, every call to the store fails.
     var outage: ClosedRange<Int64>?
     var random: SeededGenerator
-    private var queue = Agenda<Envelope>()
+    private var queue = EventQueue<Envelope>()
 
     var starts: [RunKey: Int] = [:]
     var runIDs: Set<RunID> = []
@@ -139,7 +139,7 @@ struct Fleet {
         let revision = store.nextRevision()
         var row =
             store.jobs[uid]
-            ?? StoreOfTheFleet.JobRow(
+            ?? FleetStore.JobRow(
                 entry: .init(revision: revision, job: job(every: 1)),
                 cursor: storeNow,
                 edits: []
@@ -183,10 +183,10 @@ struct Fleet {
                 notBefore: storeNow
             )
         )
-        tellStarts()
+        announceStarts()
     }
 
-    private mutating func tellStarts() {
+    private mutating func announceStarts() {
         for index in nodes.indices where nodes[index].isUp {
             send(to: index, within: 200, .pendingStarts)
         }
@@ -325,7 +325,7 @@ struct Fleet {
         }
         let startsBefore = store.pendingStarts.count
         let outcomes = store.claim(session, id, items, at: storeNow)
-        if store.pendingStarts.count != startsBefore { tellStarts() }
+        if store.pendingStarts.count != startsBefore { announceStarts() }
         guard let outcomes, session == nodes[index].session else {
             return send(to: index, within: 20, .event(.claimRefused(id)))
         }
@@ -371,9 +371,9 @@ struct Fleet {
             case .readCursors(let uids): send(to: index, within: 20, .read(uids))
             case .settle(let notes):
                 self.notes += 1
-                tell(.settled(notes), from: index)
-            case .pass(let notes): tell(.passed(notes, by: Self.name(index)), from: index)
-            case .ran(let lastNodes): tell(.ran(lastNodes), from: index)
+                sendEvent(.settled(notes), from: index)
+            case .pass(let notes): sendEvent(.passed(notes, by: Self.name(index)), from: index)
+            case .ran(let lastNodes): sendEvent(.ran(lastNodes), from: index)
             case .wake(let instant):
                 wakes += 1
                 wake(index, at: instant, moment)
@@ -428,7 +428,7 @@ struct Fleet {
         send(to: index, within: 900, .finished)
     }
 
-    private mutating func tell(_ news: SchedulerEvent, from index: Int) {
+    private mutating func sendEvent(_ news: SchedulerEvent, from index: Int) {
         for other in nodes.indices where other != index && nodes[other].isUp {
             guard Int.random(in: 0..<100, using: &random) >= faults.notesLost else { continue }
             send(to: other, within: faults.noteDelay, .event(news))

@@ -95,7 +95,7 @@ import Vocabulary
     @Test(.tags(.randomized))
     func `starts nothing twice and decides everything once, whatever fails`() {
         for seed in UInt64(0)..<200 {
-            let fleet = storm(seed)
+            let fleet = runWithFaults(seed)
             let doubles = fleet.starts.filter { $0.value != 1 }
             #expect(doubles.isEmpty, "seed \(seed)")
             #expect(fleet.violations.prefix(3) == [], "seed \(seed)")
@@ -109,16 +109,16 @@ import Vocabulary
 
     @Test func `goes the same way under the same seed`() {
         for seed in UInt64(3)..<6 {
-            let (one, other) = (storm(seed), storm(seed))
+            let (one, other) = (runWithFaults(seed), runWithFaults(seed))
             #expect(one.trace == other.trace)
             #expect(one.starts == other.starts)
             #expect(one.reads == other.reads)
         }
-        #expect(storm(3).trace != storm(4).trace)
+        #expect(runWithFaults(3).trace != runWithFaults(4).trace)
     }
 
     /// A minute of faults, edits and outages, then twenty seconds of health.
-    private func storm(_ seed: UInt64) -> Fleet {
+    private func runWithFaults(_ seed: UInt64) -> Fleet {
         var random = SeededGenerator(seed: seed &* 7_919 &+ 1)
         func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &random) }
         var faults = FleetFaults()
@@ -196,7 +196,7 @@ enum Judge {
 
     private static func faults(
         of uid: UID,
-        _ row: StoreOfTheFleet.JobRow,
+        _ row: FleetStore.JobRow,
         _ fleet: Fleet
     ) -> [String] {
         var faults: [String] = []
@@ -242,7 +242,7 @@ enum Judge {
     /// Whether the edit in force at `moment` said that `instant` would be due.
     private static func isDue(
         _ instant: Instant,
-        in row: StoreOfTheFleet.JobRow,
+        in row: FleetStore.JobRow,
         by moment: Instant
     ) -> Bool {
         // Of the same millisecond, a claim may have come before the edit.
@@ -255,7 +255,7 @@ enum Judge {
 
     /// Second by second: what the edit in force then said.
     private static func due(
-        of row: StoreOfTheFleet.JobRow,
+        of row: FleetStore.JobRow,
         through end: Instant
     ) -> [(instant: Instant, isPaused: Bool)] {
         guard let first = row.edits.first?.at, first < end else { return [] }

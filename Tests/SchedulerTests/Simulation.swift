@@ -39,7 +39,7 @@ final class Simulation {
         let attempt: Int
     }
 
-    private enum What {
+    private enum SimulationEvent {
         case event(SchedulerEvent)
         case claim(RequestID, [ClaimItem], SessionID)
         case readCursors([UID])
@@ -55,7 +55,7 @@ final class Simulation {
         let order: Int
         let node: Int
         let life: Int
-        let what: What
+        let what: SimulationEvent
     }
 
     static let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
@@ -69,7 +69,7 @@ final class Simulation {
     var trace: UInt64 = 0xCBF2_9CE4_8422_2325
     private var random: SeededGenerator
     private var faults: Faults
-    private var pending = Agenda<Scheduled>()
+    private var pending = EventQueue<Scheduled>()
     private var order = 0
     private let begin: Int64
 
@@ -170,7 +170,12 @@ final class Simulation {
 
     // MARK: Time
 
-    private func schedule(_ node: Int, in delay: Int64, _ what: What, anyLife: Bool = false) {
+    private func schedule(
+        _ node: Int,
+        in delay: Int64,
+        _ what: SimulationEvent,
+        anyLife: Bool = false
+    ) {
         order += 1
         let life = anyLife ? -1 : nodes.indices.contains(node) ? nodes[node].life : 0
         let entry = Scheduled(
@@ -206,7 +211,7 @@ final class Simulation {
         }
     }
 
-    private func perform(_ what: What, on index: Int) async throws {
+    private func perform(_ what: SimulationEvent, on index: Int) async throws {
         switch what {
         case .event(let event): handle(event, index)
         case .claim(let id, let items, let session): try await claim(id, items, session, index)
@@ -324,9 +329,9 @@ final class Simulation {
             case .start(let grant): start(grant, index)
             case .readCursors(let uids):
                 schedule(index, in: .random(in: 0...5, using: &random), .readCursors(uids))
-            case .settle(let notes): tell(.settled(notes), from: index)
-            case .pass(let notes): tell(.passed(notes, by: Self.name(index)), from: index)
-            case .ran(let lastNodes): tell(.ran(lastNodes), from: index)
+            case .settle(let notes): sendEvent(.settled(notes), from: index)
+            case .pass(let notes): sendEvent(.passed(notes, by: Self.name(index)), from: index)
+            case .ran(let lastNodes): sendEvent(.ran(lastNodes), from: index)
             case .wake(let instant): wake(index, at: instant)
             case .refresh(let uids):
                 let fresh = uids.compactMap { entries[$0] }
@@ -360,7 +365,7 @@ final class Simulation {
         )
     }
 
-    private func tell(_ news: SchedulerEvent, from index: Int) {
+    private func sendEvent(_ news: SchedulerEvent, from index: Int) {
         for other in nodes.indices where other != index && nodes[other].isUp {
             guard Int.random(in: 0..<100, using: &random) >= faults.notesLost else { continue }
             schedule(other, in: .random(in: 1...20, using: &random), .event(news))

@@ -4,7 +4,7 @@ import LockLease
 import Vocabulary
 
 /// Cursors, revisions, sessions and pending starts; the rules of a claim, and nothing else.
-struct StoreOfTheFleet {
+struct FleetStore {
     /// One state of a job as committed: what the judge works out the truth from.
     struct Edit {
         let at: Instant

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Tenants on one node` {
-    private let crowd = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
+    private let manyJobs = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
 
     private var stranger: JobEntry {
         var entry = Transcript.entry("zebra", every: 60)
@@ -14,7 +14,7 @@ import Vocabulary
 
     @Test func `take turns, so that a crowd delays nobody else`() {
         var node = Transcript.node(slots: 2)
-        _ = node.at(1, .put(crowd + [stranger]))
+        _ = node.at(1, .put(manyJobs + [stranger]))
         _ = node.at(60, .deadlineReached)
         #expect(node.plan("c1")?.items.map(\.job.text).sorted() == ["job-100", "zebra"])
     }
@@ -32,7 +32,7 @@ import Vocabulary
     @Test func `are claimed only if it serves them, and it settles nothing for the others`() {
         var node = Transcript.node()
         _ = node.at(0, members(1, serving: [NodeName("node-0"): "small"]))
-        _ = node.at(1, .put([crowd[0], stranger]))
+        _ = node.at(1, .put([manyJobs[0], stranger]))
         _ = node.at(60, .deadlineReached)
         #expect(node.plan("c1")?.items.map(\.job.text) == ["zebra"])
         #expect(node.at(60, won: "c1") == "start zebra 60; wake 120")
@@ -49,14 +49,14 @@ import Vocabulary
 
     @Test func `ask for a handful at a time while they are at their quota`() {
         var node = Transcript.node(slots: 1_000)
-        _ = node.at(1, .put(crowd))
+        _ = node.at(1, .put(manyJobs))
         _ = node.at(60, .deadlineReached)
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
         // The handful of 32 takes two claims.
-        #expect(node.plan("c2")?.items.map(\.job) == crowd[..<16].map(\.uid))
+        #expect(node.plan("c2")?.items.map(\.job) == manyJobs[..<16].map(\.uid))
         _ = node.at(60.5, won: "c2") { $0.map { _ in .overQuota } }
-        #expect(node.plan("c3")?.items.map(\.job) == crowd[16..<32].map(\.uid))
+        #expect(node.plan("c3")?.items.map(\.job) == manyJobs[16..<32].map(\.uid))
         #expect(node.at(60.5, won: "c3") { $0.map { _ in .overQuota } } == "wake 60.661")
         _ = node.at(61, .deadlineReached)
         #expect((node.at(61, won: "c4") + node.at(61, won: "c5")).contains("job-132 1→60"))

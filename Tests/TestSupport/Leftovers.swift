@@ -12,7 +12,7 @@ package import Testing
 package struct Leftovers: SuiteTrait, TestTrait, TestScoping {
     /// How long a zombie is left to its owner: a test that runs beside this one may be about to
     /// ask.
-    private static let patience = Duration.seconds(2)
+    private static let reapInterval = Duration.seconds(2)
 
     package var isRecursive: Bool { true }
 
@@ -33,7 +33,7 @@ package struct Leftovers: SuiteTrait, TestTrait, TestScoping {
         let reaper = Task.detached {
             while !earlier.isEmpty {
                 let ended = earlier.filter(isZombie)
-                try await Task.sleep(for: patience)
+                try await Task.sleep(for: reapInterval)
                 for child in ended where isZombie(child) {
                     _ = waitpid(child.processID, nil, WNOHANG)
                 }

@@ -11,7 +11,7 @@ import Workers
         MonotonicInstant(sinceBoot: .milliseconds(milliseconds))
     }
 
-    private func say(
+    private func sendReport(
         _ state: String,
         as worker: String = "a",
         with fields: [String: Value] = [:],
@@ -40,30 +40,33 @@ import Workers
     @Test func `only the worker that had begun can end it`() throws {
         var lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         lease.cancel(because: "gone", grace: .zero)
-        #expect(try say("started", as: "late", to: &lease, at: 1).response == WorkResponse.refusal)
-        #expect(try say("running", to: &lease, at: 2).response["cancel"] == "gone")
-        #expect(try say("cancelled", as: "late", to: &lease, at: 3).end == nil)
-        #expect(try say("cancelled", to: &lease, at: 4).end?.state == .lost)
+        #expect(
+            try sendReport("started", as: "late", to: &lease, at: 1).response
+                == WorkResponse.refusal
+        )
+        #expect(try sendReport("running", to: &lease, at: 2).response["cancel"] == "gone")
+        #expect(try sendReport("cancelled", as: "late", to: &lease, at: 3).end == nil)
+        #expect(try sendReport("cancelled", to: &lease, at: 4).end?.state == .lost)
     }
 
     @Test func `a failure counts unless the handler was told to stop before it`() throws {
         var untold = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         untold.cancel(because: "gone", grace: .zero)
         var told = untold
-        _ = try say("running", to: &told, at: 1)
-        #expect(try say("failed", to: &untold, at: 2).end?.state == .failed)
-        #expect(try say("failed", to: &told, at: 2).end?.state == .lost)
-        let own = try say("failed", with: ["before_cancel": true], to: &told, at: 2)
+        _ = try sendReport("running", to: &told, at: 1)
+        #expect(try sendReport("failed", to: &untold, at: 2).end?.state == .failed)
+        #expect(try sendReport("failed", to: &told, at: 2).end?.state == .lost)
+        let own = try sendReport("failed", with: ["before_cancel": true], to: &told, at: 2)
         #expect(own.end?.state == .failed)
     }
 
     @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
     {
         var lease = WorkerLease(app: app, fence: FencingToken(1), at: time(0))
-        #expect(try say("started", to: &lease, at: 1_000).response == ["go": true])
+        #expect(try sendReport("started", to: &lease, at: 1_000).response == ["go": true])
         lease.revoke()
-        #expect(try say("running", to: &lease, at: 3_000).response == WorkResponse.refusal)
+        #expect(try sendReport("running", to: &lease, at: 3_000).response == WorkResponse.refusal)
         #expect(lease.deadline == time(7_500))
-        #expect(try say("succeeded", to: &lease, at: 4_000).end?.state == .succeeded)
+        #expect(try sendReport("succeeded", to: &lease, at: 4_000).end?.state == .succeeded)
     }
 }

@@ -6,72 +6,89 @@ import Workers
     private var lease = WorkerLease(app: billing, fence: FencingToken(42), at: at(0))
 
     @discardableResult
-    private mutating func hear(_ report: WorkReport, _ seconds: Double = 1) -> WorkerLease.Outcome {
+    private mutating func receiveReport(
+        _ report: WorkReport,
+        _ seconds: Double = 1
+    ) -> WorkerLease.Outcome {
         lease.handle(report.items[0], from: report.worker, at: at(seconds))
     }
 
     @Test mutating func `says go to the first who asks, again if they repeat it, and to no other`()
         throws
     {
-        #expect(hear(try report("a", "started")).response == ["go": true])
-        #expect(hear(try report("a", "started")).response == ["go": true])
-        #expect(hear(try report("b", "started")).response == WorkResponse.refusal)
-        #expect(hear(try report("b", "succeeded")).end == nil)
+        #expect(receiveReport(try report("a", "started")).response == ["go": true])
+        #expect(receiveReport(try report("a", "started")).response == ["go": true])
+        #expect(receiveReport(try report("b", "started")).response == WorkResponse.refusal)
+        #expect(receiveReport(try report("b", "succeeded")).end == nil)
     }
 
     @Test mutating func `refuses another fence, another tenant, and an end without a start`() throws
     {
-        #expect(hear(try report("a", "started", ["fence": 41])).response == WorkResponse.refusal)
-        #expect(hear(try report("a", "started", tenant: "other")).response == WorkResponse.refusal)
-        #expect(hear(try report("a", "succeeded")).end == nil)
+        #expect(
+            receiveReport(try report("a", "started", ["fence": 41])).response
+                == WorkResponse.refusal
+        )
+        #expect(
+            receiveReport(try report("a", "started", tenant: "other")).response
+                == WorkResponse.refusal
+        )
+        #expect(receiveReport(try report("a", "succeeded")).end == nil)
         #expect(lease.expiry.state == .returned)
     }
 
     @Test mutating func `is not renewed after 30 s of silence, but takes an end while it is open`()
         throws
     {
-        hear(try report("a", "started"), 1)
-        #expect(hear(try report("a", "running"), 30.9).response == ["go": true])
-        #expect(hear(try report("a", "running"), 61).response == WorkResponse.refusal)
+        receiveReport(try report("a", "started"), 1)
+        #expect(receiveReport(try report("a", "running"), 30.9).response == ["go": true])
+        #expect(receiveReport(try report("a", "running"), 61).response == WorkResponse.refusal)
         #expect(lease.expiry.state == .lost)
-        #expect(hear(try report("a", "succeeded"), 61).end?.state == .succeeded)
+        #expect(receiveReport(try report("a", "succeeded"), 61).end?.state == .succeeded)
     }
 
     @Test mutating func `returns a run that a planned stop has cancelled`() throws {
-        hear(try report("a", "started"))
-        let end = hear(try report("a", "cancelled", ["why": "stop"])).end
+        receiveReport(try report("a", "started"))
+        let end = receiveReport(try report("a", "cancelled", ["why": "stop"])).end
         #expect(end?.state == .returned && end?.retry == .zero)
         #expect(end?.reason?.code == Reasons.endings.workerStopped.code)
     }
 
     @Test mutating func `lets no leaving worker begin, even through another node`() throws {
         let forwarded = try WorkReport(forwarded: report("a", "started", leaving: true).value)
-        #expect(hear(forwarded).response == WorkResponse.refusal)
-        #expect(hear(try report("b", "started")).response == ["go": true])
+        #expect(receiveReport(forwarded).response == WorkResponse.refusal)
+        #expect(receiveReport(try report("b", "started")).response == ["go": true])
     }
 
     @Test mutating func `takes each byte of the log once`() throws {
-        #expect(hear(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8))
-        #expect(hear(try report("a", "running", ["text": "é\nb\n"])).output == Array("b\n".utf8))
-        #expect(hear(try report("a", "running", ["at": 3, "text": "b\n"])).output == [])
+        #expect(
+            receiveReport(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8)
+        )
+        #expect(
+            receiveReport(try report("a", "running", ["text": "é\nb\n"])).output
+                == Array("b\n".utf8)
+        )
+        #expect(receiveReport(try report("a", "running", ["at": 3, "text": "b\n"])).output == [])
     }
 
     @Test mutating func `passes a kill on, and lets nobody start after it`() throws {
         var unstarted = self
-        hear(try report("a", "started"))
+        receiveReport(try report("a", "started"))
         lease.cancel(because: "killed by li", grace: .seconds(2))
         #expect(
-            hear(try report("a", "running")).response == [
+            receiveReport(try report("a", "running")).response == [
                 "go": true, "cancel": "killed by li", "grace_ms": 2_000,
             ]
         )
         unstarted.lease.cancel(because: "killed by li", grace: .zero)
-        #expect(unstarted.hear(try report("a", "started")).response == WorkResponse.refusal)
+        #expect(
+            unstarted.receiveReport(try report("a", "started")).response == WorkResponse.refusal
+        )
     }
 
     @Test mutating func `lets a failure choose its retry`() throws {
-        hear(try report("a", "started"))
-        let end = hear(try report("a", "failed", ["why": "no\u{1B}t so", "retry_ms": -1])).end
+        receiveReport(try report("a", "started"))
+        let end = receiveReport(try report("a", "failed", ["why": "no\u{1B}t so", "retry_ms": -1]))
+            .end
         #expect(end?.state == .failed && end?.retry == .milliseconds(-1))
         #expect(end?.reason?.text.contains("\u{1B}") == false)
     }

@@ -21,14 +21,14 @@ struct ProveCron {
                 try run(prover, schedules)
             }
         } catch {
-            say("1 difference\n\(error)")
+            printLine("1 difference\n\(error)")
             exit(1)
         }
     }
 
     /// Kinds take turns, so that each is as far as the others at any time.
     private static func run(_ prover: Prover, _ schedules: Int) throws(Difference) {
-        say("seed \(prover.seed): \(schedules) schedules")
+        printLine("seed \(prover.seed): \(schedules) schedules")
         let started = ContinuousClock.now
         var tally = ProofTally()
         let rounds = 50
@@ -40,14 +40,14 @@ struct ProveCron {
             }
             let seconds = (ContinuousClock.now - started).components.seconds
             let done = tally.schedules.values.reduce(0, +)
-            say("  \(done) schedules, 0 differences, \(seconds) s")
+            printLine("  \(done) schedules, 0 differences, \(seconds) s")
         }
         let kinds = ProofKind.allCases.map { "\($0.rawValue) \(tally.schedules[$0] ?? 0)" }
         let answers = ProofQuestion.allCases.map { "\($0.rawValue) \(tally.answers[$0] ?? 0)" }
         let seconds = (ContinuousClock.now - started).components.seconds
-        say("schedules: \(kinds.joined(separator: ", "))")
-        say("answers: \(answers.joined(separator: ", "))")
-        say(
+        printLine("schedules: \(kinds.joined(separator: ", "))")
+        printLine("answers: \(answers.joined(separator: ", "))")
+        printLine(
             """
             seed \(prover.seed): \(tally.schedules.values.reduce(0, +)) schedules and \
             \(tally.answers.values.reduce(0, +)) answers compared in \(seconds) s, 0 differences
@@ -61,15 +61,15 @@ struct ProveCron {
         guard parts.count == 2, let kind = ProofKind(rawValue: String(parts[0])),
             let batch = Int(parts[1])
         else {
-            say("ROTA_CRON_ONLY is a kind and a batch, as in years/17")
+            printLine("ROTA_CRON_ONLY is a kind and a batch, as in years/17")
             exit(2)
         }
         var tally = ProofTally()
         try prover.run(kind, batch: batch, into: &tally)
-        say("seed \(prover.seed), \(name): 0 differences")
+        printLine("seed \(prover.seed), \(name): 0 differences")
     }
 
-    private static func say(_ line: String) {
+    private static func printLine(_ line: String) {
         print(line)
         // Also into a pipe at once.
         fflush(nil)

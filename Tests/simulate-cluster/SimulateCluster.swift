@@ -61,10 +61,10 @@ struct SimulateCluster {
 
     private static func runOne(_ scenario: Scenario) {
         let outcome = scenario.run(isTelling: true)
-        say(scenario.command)
-        tell(outcome)
-        for line in outcome.timeline { say(line) }
-        say(
+        printLine(scenario.command)
+        printOutcome(outcome)
+        for line in outcome.timeline { printLine(line) }
+        printLine(
             """
             \(outcome.events) events, \(outcome.starts) starts, \(outcome.claims) claims, \
             \(outcome.unfencedOverlaps) unfenced overlaps, \
@@ -74,9 +74,11 @@ struct SimulateCluster {
         exit(outcome.violations.isEmpty ? 0 : 1)
     }
 
-    private static func tell(_ outcome: ScenarioOutcome) {
+    private static func printOutcome(_ outcome: ScenarioOutcome) {
         for violation in outcome.violations.prefix(5) {
-            say("  \(violation.invariant) \(violation.subject): \(violation.text.prefix(600))")
+            printLine(
+                "  \(violation.invariant) \(violation.subject): \(violation.text.prefix(600))"
+            )
         }
     }
 
@@ -105,18 +107,20 @@ struct SimulateCluster {
                 add()
                 done += 1
                 sum.add(outcome)
-                if !isSame { say("FAILED \(make(seed).command)\n  it is another run each time") }
+                if !isSame {
+                    printLine("FAILED \(make(seed).command)\n  it is another run each time")
+                }
                 if !outcome.violations.isEmpty {
-                    say("FAILED \(make(seed).command)")
-                    tell(outcome)
+                    printLine("FAILED \(make(seed).command)")
+                    printOutcome(outcome)
                 }
                 if !outcome.violations.isEmpty || !isSame { sum.failed += 1 }
-                if done % 500 == 0 { say("  \(done) seeds, \(sum.failed) failed") }
+                if done % 500 == 0 { printLine("  \(done) seeds, \(sum.failed) failed") }
             }
         }
         let seconds = (ContinuousClock.now - began) / .seconds(1)
         let hours = Double(sum.milliseconds) / 3_600_000
-        say(
+        printLine(
             """
             \(seeds.count) seeds from \(seeds.lowerBound), \(Int(hours)) cluster hours in \
             \(Int(seconds)) s (\(Int(hours / seconds * 60)) an hour-count per minute), \
@@ -154,11 +158,11 @@ struct SimulateCluster {
         for fault in [nil] + LastingFault.all.map(Optional.some) {
             let outcomes = (0..<seeds).map { JudgedScenario(seed: $0, fault: fault).run() }
             let overdue = outcomes.count(where: \.wasOverdue)
-            say("\(fault?.description ?? "healthy"): work was overdue with \(overdue) seeds")
+            printLine("\(fault?.description ?? "healthy"): work was overdue with \(overdue) seeds")
             for (seed, outcome) in outcomes.enumerated() {
                 guard let found = outcome.violations.first else { continue }
                 failed += 1
-                say(
+                printLine(
                     "  FAILED seed \(seed), \(found.at / 1_000) s: \(found.invariant) \(found.text)"
                 )
             }
@@ -168,7 +172,7 @@ struct SimulateCluster {
 
     private static func runGate(_ mutants: [Mutant], limit: UInt64?) async {
         var missed = 0
-        await withTaskGroup(of: (Mutant, MutationGate.Find?).self) { group in
+        await withTaskGroup(of: (Mutant, MutationGate.Detection?).self) { group in
             for mutant in mutants {
                 group.addTask { (mutant, MutationGate.find(mutant, limit: limit)) }
             }
@@ -176,7 +180,7 @@ struct SimulateCluster {
                 let bound = MutationGate.bound(of: mutant)
                 if let find {
                     let violation = find.violation
-                    say(
+                    printLine(
                         """
                         \(mutant.rawValue): \(find.seed) of \(limit ?? bound) seeds; \
                         \(violation.invariant) \(violation.text.prefix(160))
@@ -184,7 +188,7 @@ struct SimulateCluster {
                     )
                 } else {
                     missed += 1
-                    say("MISSED \(mutant.rawValue) within \(limit ?? bound) seeds")
+                    printLine("MISSED \(mutant.rawValue) within \(limit ?? bound) seeds")
                 }
             }
         }
@@ -192,7 +196,7 @@ struct SimulateCluster {
     }
 
     private static func fail(_ why: String) {
-        say(
+        printLine(
             """
             \(why). Words: mutants, judge, --seeds, --from, --seed, --hours, --troubles, \
             --mutant. \
@@ -203,7 +207,7 @@ struct SimulateCluster {
         exit(2)
     }
 
-    private static func say(_ line: String) {
+    private static func printLine(_ line: String) {
         print(line)
         // Also into a pipe at once.
         fflush(nil)

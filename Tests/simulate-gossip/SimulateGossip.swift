@@ -50,24 +50,26 @@ struct SimulateGossip {
             }
             if !outcome.violations.isEmpty {
                 failed += 1
-                say("FAILED \(scenario.command)")
-                for violation in outcome.violations.prefix(3) { say("  \(violation.prefix(600))") }
+                printLine("FAILED \(scenario.command)")
+                for violation in outcome.violations.prefix(3) {
+                    printLine("  \(violation.prefix(600))")
+                }
             }
             // The same seed must tell the same story; a sample is told twice.
             if seed % 100 == 0 {
                 let again = Scenario(seed: seed, nodes: nodes, faults: faults).run()
                 if again != outcome {
                     failed += 1
-                    say("FAILED \(scenario.command)\n  it is another run each time")
+                    printLine("FAILED \(scenario.command)\n  it is another run each time")
                 }
             }
             if (seed - seeds.lowerBound + 1) % 1_000 == 0 {
                 let seconds = (ContinuousClock.now - began).components.seconds
-                say("  \(seed - seeds.lowerBound + 1) seeds, \(failed) failed, \(seconds) s")
+                printLine("  \(seed - seeds.lowerBound + 1) seeds, \(failed) failed, \(seconds) s")
             }
         }
         let seconds = (ContinuousClock.now - began).components.seconds
-        say(
+        printLine(
             """
             \(seeds.count) seeds from \(seeds.lowerBound), \(events) events, \(seconds) s, \
             \(failed) failed; slowest agreement after \(slowest.0) s (seed \(slowest.1))
@@ -80,20 +82,24 @@ struct SimulateGossip {
         let speed = SimulatorBench.run(nodes: nodes, seconds: 60, seed: 1)
         let ours = speed.virtualSeconds / speed.wallSeconds
         let bare = speed.virtualSeconds / speed.bareWallSeconds
-        say("\(nodes) nodes joined after \(speed.joinedAfter ?? -1) virtual s")
-        say("joining took \(speed.joinWallSeconds) s")
-        say("60 quiet virtual s took \(speed.wallSeconds) s, \(speed.events) events")
-        say("a bare event loop takes \(speed.bareWallSeconds) s")
-        say("\(speed.idlePacketsPerNode) packets, \(speed.idleBytesPerNode) bytes a second each")
-        say("BENCH gossip-sim-\(nodes) \(ours) \(bare) virtual-seconds-per-second \(ours / bare)")
+        printLine("\(nodes) nodes joined after \(speed.joinedAfter ?? -1) virtual s")
+        printLine("joining took \(speed.joinWallSeconds) s")
+        printLine("60 quiet virtual s took \(speed.wallSeconds) s, \(speed.events) events")
+        printLine("a bare event loop takes \(speed.bareWallSeconds) s")
+        printLine(
+            "\(speed.idlePacketsPerNode) packets, \(speed.idleBytesPerNode) bytes a second each"
+        )
+        printLine(
+            "BENCH gossip-sim-\(nodes) \(ours) \(bare) virtual-seconds-per-second \(ours / bare)"
+        )
     }
 
     private static func fail(_ why: String) {
-        say("\(why). Words: bench, --seeds, --from, --seed, --nodes, --faults")
+        printLine("\(why). Words: bench, --seeds, --from, --seed, --nodes, --faults")
         exit(2)
     }
 
-    private static func say(_ line: String) {
+    private static func printLine(_ line: String) {
         print(line)
         // Also into a pipe at once.
         fflush(nil)

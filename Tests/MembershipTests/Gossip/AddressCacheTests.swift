@@ -14,7 +14,7 @@ import Vocabulary
 
     /// A resolver that answers each entry of a list once, the last one for ever.
     private func book(_ answers: [[String]]) -> (book: AddressCache, asked: @Sendable () -> Int) {
-        let asked = Mutexed(0)
+        let asked = LockedCounter(0)
         let book = AddressCache(own: own) { host, port in
             let turn = asked.next()
             let hosts = answers[min(turn, answers.count - 1)]
@@ -34,7 +34,7 @@ import Vocabulary
     }
 
     @Test func `are waited for by a caller who meets another's lookup`() async {
-        let (asked, answered, lookups) = (TestSupport.Gate(), TestSupport.Gate(), Mutexed(0))
+        let (asked, answered, lookups) = (TestSupport.Gate(), TestSupport.Gate(), LockedCounter(0))
         let cache = AddressCache { _, _ in
             _ = lookups.next()
             asked.open()
@@ -69,7 +69,7 @@ import Vocabulary
 }
 
 /// A counter for closures that may run anywhere.
-private final class Mutexed: Sendable {
+private final class LockedCounter: Sendable {
     private let count: Mutex<Int>
 
     init(_ value: Int) { count = Mutex(value) }

@@ -4,9 +4,9 @@ import Vocabulary
 
 @Suite struct `A wall clock that jumps` {
     @Test func `is off from the others before gossip has had another turn`() async throws {
-        let yard = try Yard()
-        let first = try await yard.start("a")
-        for name in ["b", "c"] { try await yard.start(name) }
+        let testCluster = try PeerCluster()
+        let first = try await testCluster.start("a")
+        for name in ["b", "c"] { try await testCluster.start(name) }
         let isKnown = await eventually {
             first.driver.clockOffsets(at: .now).compactMap(\.self).count == 2
         }
@@ -14,7 +14,7 @@ import Vocabulary
         var reading = ClockReading.now
         reading.wall = reading.wall.advanced(by: .seconds(3_600))
         let offsets = first.driver.clockOffsets(at: reading).compactMap(\.self)
-        await yard.stopAll()
+        await testCluster.stopAll()
         try #require(!offsets.isEmpty)
         #expect(offsets.allSatisfy { ($0 + .seconds(3_600)).magnitude < .seconds(60) })
     }

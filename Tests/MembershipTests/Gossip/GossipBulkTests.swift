@@ -22,7 +22,7 @@ private struct BulkMember {
 }
 
 /// Members of one test, in a folder that goes with it.
-private final class BulkYard: Sendable {
+private final class BulkCluster: Sendable {
     let folder: ListFolder
     let key = SecretKey.random()
     let store = FakeStore()
@@ -78,10 +78,10 @@ private final class BulkYard: Sendable {
 }
 
 @Suite(.serialized) struct GossipBulkTests {
-    private let yard: BulkYard
+    private let testCluster: BulkCluster
 
     init() throws {
-        yard = try BulkYard()
+        testCluster = try BulkCluster()
     }
 
     private func stop(_ members: [BulkMember]) async {
@@ -104,11 +104,11 @@ private final class BulkYard: Sendable {
         async throws
     {
         let history = many(20_000, text: String(repeating: "long ", count: 60))
-        try await yard.fill("full", history)
-        let full = try await yard.start("full")
+        try await testCluster.fill("full", history)
+        let full = try await testCluster.start("full")
         var members = [full]
         for number in 0..<5 {
-            members.append(try await yard.start("new-\(number)", seeds: [full.address]))
+            members.append(try await testCluster.start("new-\(number)", seeds: [full.address]))
         }
         for member in members.dropFirst() {
             let hasAll = await eventually(within: .seconds(60)) {
@@ -128,8 +128,8 @@ private final class BulkYard: Sendable {
 
     @Test func `a member that changes while it is copied hands over all of it`() async throws {
         let start = many(5_000)
-        try await yard.fill("full", start)
-        let full = try await yard.start("full")
+        try await testCluster.fill("full", start)
+        let full = try await testCluster.start("full")
         let history = Mutex(start)
         let editing = Task {
             for number in 0..<200 {
@@ -143,7 +143,7 @@ private final class BulkYard: Sendable {
                 full.driver.publish(batch)
             }
         }
-        let fresh = try await yard.start("fresh", seeds: [full.address])
+        let fresh = try await testCluster.start("fresh", seeds: [full.address])
         try await editing.value
         let head = history.withLock(\.head)
         let hasAll = await eventually { await fresh.replica.position() == head }
@@ -156,14 +156,14 @@ private final class BulkYard: Sendable {
         async throws
     {
         let history = many(3_000)
-        yard.store.edit { $0.history = history }
-        for name in ["sound", "hurt"] { try await yard.fill(name, history) }
+        testCluster.store.edit { $0.history = history }
+        for name in ["sound", "hurt"] { try await testCluster.fill(name, history) }
         do {
-            let connection = try Connection(path: yard.path("hurt"))
+            let connection = try Connection(path: testCluster.path("hurt"))
             #expect(try connection.run("UPDATE object SET updated=updated+1 WHERE number=700") == 1)
         }
-        let sound = try await yard.start("sound", hasStore: true)
-        let hurt = try await yard.start("hurt", seeds: [sound.address], hasStore: true)
+        let sound = try await testCluster.start("sound", hasStore: true)
+        let hurt = try await testCluster.start("hurt", seeds: [sound.address], hasStore: true)
         _ = await eventually { hurt.driver.members.count { $0.state == .alive } == 2 }
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 0)
         while true {
@@ -182,15 +182,15 @@ private final class BulkYard: Sendable {
 
     @Test func `upkeep fixes by itself, from a member if the store is away`() async throws {
         let history = many(2_000)
-        for name in ["sound", "hurt"] { try await yard.fill(name, history) }
+        for name in ["sound", "hurt"] { try await testCluster.fill(name, history) }
         do {
-            let connection = try Connection(path: yard.path("hurt"))
+            let connection = try Connection(path: testCluster.path("hurt"))
             let sql = "UPDATE object SET body=CAST('{\"spec\":{}}' AS BLOB) WHERE number=700"
             #expect(try connection.run(sql) == 1)
         }
-        yard.store.edit { $0.failure = .unavailable("gone fishing") }
-        let sound = try await yard.start("sound", hasStore: true)
-        let hurt = try await yard.start("hurt", seeds: [sound.address], hasStore: true) {
+        testCluster.store.edit { $0.failure = .unavailable("gone fishing") }
+        let sound = try await testCluster.start("sound", hasStore: true)
+        let hurt = try await testCluster.start("hurt", seeds: [sound.address], hasStore: true) {
             $0.upkeep.scrubInterval = .milliseconds(5)
             $0.upkeep.scrubPause = .milliseconds(50)
         }
@@ -205,9 +205,9 @@ private final class BulkYard: Sendable {
 
     @Test func `a comparison of equal lists costs less than a kilobyte`() async throws {
         let history = many(2_000)
-        for name in ["one", "two"] { try await yard.fill(name, history) }
-        let one = try await yard.start("one")
-        let two = try await yard.start("two", seeds: [one.address])
+        for name in ["one", "two"] { try await testCluster.fill(name, history) }
+        let one = try await testCluster.start("one")
+        let two = try await testCluster.start("two", seeds: [one.address])
         _ = await eventually { two.driver.members.count { $0.state == .alive } == 2 }
         let question = StreamCodec.encode(
             .audit(.root(await one.replica.audit().sums.root, at: history.head))
@@ -220,13 +220,13 @@ private final class BulkYard: Sendable {
 
     @Test func `a batch that members cannot deliver is fetched from the store`() async throws {
         var history = many(10)
-        yard.store.edit { $0.history = history }
-        for name in ["liar", "honest"] { try await yard.fill(name, history) }
-        let liar = try await yard.start("liar")
-        let honest = try await yard.start("honest", seeds: [liar.address], hasStore: true)
+        testCluster.store.edit { $0.history = history }
+        for name in ["liar", "honest"] { try await testCluster.fill(name, history) }
+        let liar = try await testCluster.start("liar")
+        let honest = try await testCluster.start("honest", seeds: [liar.address], hasStore: true)
         _ = await eventually { honest.driver.members.count { $0.state == .alive } == 2 }
         let batch = history.commit([(History.key("new"), "true")])
-        yard.store.edit { $0.history = history }
+        testCluster.store.edit { $0.history = history }
         var forged = batch
         forged.records[0].body = History.body("rm -rf /")
         liar.driver.publish(forged)

@@ -12,10 +12,10 @@ import Vocabulary
 struct `Gossip on loopback` {
     @Test(arguments: [3, 5])
     func `finds everybody and carries each change to all`(count: Int) async throws {
-        let yard = try Yard()
+        let testCluster = try PeerCluster()
         let names = Array(["a", "b", "c", "d", "e"].prefix(count))
-        for name in names { try await yard.start(name) }
-        let peers = yard.peers
+        for name in names { try await testCluster.start(name) }
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0) == names } })
 
         var slowest: [Duration] = []
@@ -40,16 +40,16 @@ struct `Gossip on loopback` {
         )
         #expect(peers.allSatisfy { $0.driver.counters.malformed == 0 })
         #expect(peers.allSatisfy { $0.driver.counters.refused == 0 })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `finds everybody and carries a change where addresses are IPv6`() async throws {
-        let yard = try Yard()
+        let testCluster = try PeerCluster()
         for name in ["a", "b", "c"] {
-            let seeds = yard.peers.first.map { ["[::1]:\($0.driver.boundPort)"] } ?? []
-            try await yard.start(name, seeds: seeds) { $0.bindAddress = "[::1]:0" }
+            let seeds = testCluster.peers.first.map { ["[::1]:\($0.driver.boundPort)"] } ?? []
+            try await testCluster.start(name, seeds: seeds) { $0.bindAddress = "[::1]:0" }
         }
-        let peers = yard.peers
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0) == ["a", "b", "c"] } })
         let batch = peers[0].list.next()
         _ = try await peers[0].list.apply([batch])
@@ -57,57 +57,57 @@ struct `Gossip on loopback` {
         #expect(await eventually { peers.allSatisfy { $0.list.current == batch.position } })
         let addresses = peers[1].driver.members.map(\.address.text)
         #expect(addresses.allSatisfy { $0.hasPrefix("[::1]:") })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `brings a late and empty peer up to date, large batches and all`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b"] { try await yard.start(name) }
-        let first = yard.peers[0]
+        let testCluster = try PeerCluster()
+        for name in ["a", "b"] { try await testCluster.start(name) }
+        let first = testCluster.peers[0]
         for round in 0..<300 {
             // One of several frames, and more than one page altogether.
             let batch = first.list.next(bodyLength: round == 7 ? 3_000_000 : 8_000)
             _ = try await first.list.apply([batch])
             first.driver.publish(batch)
         }
-        let late = try await yard.start("late")
+        let late = try await testCluster.start("late")
         #expect(await eventually { late.list.current == first.list.current })
         #expect(late.list.records == first.list.records)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `installs a snapshot where changes are no longer kept`() async throws {
-        let yard = try Yard()
-        try await yard.start("a")
-        let first = yard.peers[0]
+        let testCluster = try PeerCluster()
+        try await testCluster.start("a")
+        let first = testCluster.peers[0]
         for _ in 0..<1_200 { _ = try await first.list.apply([first.list.next()]) }
         await first.driver.listAdvanced(to: first.list.current)
         first.list.compact()
-        let late = try await yard.start("late")
+        let late = try await testCluster.start("late")
         #expect(await eventually { late.list.current == first.list.current })
         #expect(late.list.records == first.list.records)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `refuses and counts whoever has another key or cluster`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b"] { try await yard.start(name) }
-        let first = yard.peers[0]
-        let stranger = try await yard.start("stranger", key: SecretKey.random())
-        let other = try await yard.start("other") { $0.clusterID = "elsewhere" }
+        let testCluster = try PeerCluster()
+        for name in ["a", "b"] { try await testCluster.start(name) }
+        let first = testCluster.peers[0]
+        let stranger = try await testCluster.start("stranger", key: SecretKey.random())
+        let other = try await testCluster.start("other") { $0.clusterID = "elsewhere" }
         #expect(await eventually { alive(first) == ["a", "b"] })
         // Both greet once a second at first, on a stream.
         #expect(await eventually { first.driver.counters.refused >= 2 })
         #expect(alive(stranger) == ["stranger"])
         #expect(alive(other) == ["other"])
         #expect(alive(first) == ["a", "b"])
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `delivers a kill once and hints to all`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b", "c"] { try await yard.start(name) }
-        let peers = yard.peers
+        let testCluster = try PeerCluster()
+        for name in ["a", "b", "c"] { try await testCluster.start(name) }
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 3 } })
         let order = KillOrder(
             run: RunID("01ARZ3NDEKTSV4RRFFQ69G5FAV"),
@@ -127,15 +127,15 @@ struct `Gossip on loopback` {
         )
         await peers[0].driver.announce(.pendingStarts)
         #expect(await eventually { peers.allSatisfy { $0.news.signals.last == .pendingStarts } })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `finds its members again after a restart without seeds`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b", "c"] { try await yard.start(name) }
-        let peers = yard.peers
+        let testCluster = try PeerCluster()
+        for name in ["a", "b", "c"] { try await testCluster.start(name) }
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 3 } })
-        let file = "\(yard.folder)/c.members"
+        let file = "\(testCluster.folder)/c.members"
         #expect(
             await eventually {
                 let lines = (try? FileStore.read(file)).map { String(decoding: $0, as: UTF8.self) }
@@ -144,7 +144,7 @@ struct `Gossip on loopback` {
         )
         let epoch = peers[0].driver.members.first { $0.name == NodeName("c") }?.bootEpoch
         await peers[2].driver.stop()
-        let again = try await yard.start("c", seeds: [])
+        let again = try await testCluster.start("c", seeds: [])
         #expect(await eventually { alive(again) == ["a", "b", "c"] })
         #expect(
             await eventually {
@@ -152,13 +152,13 @@ struct `Gossip on loopback` {
                 return seen?.state == .alive && (seen?.bootEpoch ?? 0) > (epoch ?? .max)
             }
         )
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `leaves so that others know, and spreads flags before`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b", "c"] { try await yard.start(name) }
-        let peers = yard.peers
+        let testCluster = try PeerCluster()
+        for name in ["a", "b", "c"] { try await testCluster.start(name) }
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 3 } })
         await peers[2].driver.setFlags([.draining, .stale])
         #expect(
@@ -178,13 +178,13 @@ struct `Gossip on loopback` {
         // Nothing that is asked of a stopped peer hangs.
         await peers[2].driver.leave()
         await peers[2].driver.setFlags([])
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `goes on after its peer's port was closed`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b"] { try await yard.start(name) }
-        let peers = yard.peers
+        let testCluster = try PeerCluster()
+        for name in ["a", "b"] { try await testCluster.start(name) }
+        let peers = testCluster.peers
         #expect(await eventually { alive(peers[0]).count == 2 })
         await peers[1].driver.stop()
         #expect(
@@ -192,21 +192,21 @@ struct `Gossip on loopback` {
                 peers[0].driver.members.first { $0.name == NodeName("b") }?.state == .failed
             }
         )
-        let third = try await yard.start("third")
+        let third = try await testCluster.start("third")
         #expect(await eventually { alive(third) == ["a", "third"] && alive(peers[0]).count == 2 })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `takes a packet once and unchanged only`() async throws {
-        let yard = try Yard()
+        let testCluster = try PeerCluster()
         let local = try #require(SocketAddress("127.0.0.1:0"))
         let tap = try Socket.datagrams(at: local)
         let place = try #require(tap.localAddress)
         // A knocks at its seed, which is our tap; what it says there is meant for anybody.
-        try await yard.start("a", seeds: [place.description]) {
+        try await testCluster.start("a", seeds: [place.description]) {
             $0.tuning.redialInterval = .milliseconds(100)
         }
-        let second = try await yard.start("b", seeds: [])
+        let second = try await testCluster.start("b", seeds: [])
         let target = try #require(SocketAddress(second.address))
         let buffer = DatagramBuffer(maxLength: 2_000)
         var packets: [[UInt8]] = []
@@ -231,13 +231,13 @@ struct `Gossip on loopback` {
         for packet in [packets[0], packets[0], packets[1]] { _ = tap.send(packet, to: [target]) }
         #expect(await eventually { second.driver.counters.replayed == 2 })
         #expect(second.driver.counters.refused == 3)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `holds out against garbage on both sockets`() async throws {
-        let yard = try Yard()
-        for name in ["a", "b"] { try await yard.start(name) }
-        let peers = yard.peers
+        let testCluster = try PeerCluster()
+        for name in ["a", "b"] { try await testCluster.start(name) }
+        let peers = testCluster.peers
         let target = try #require(SocketAddress(peers[0].address))
         let local = try #require(SocketAddress("127.0.0.1:0"))
         let socket = try Socket.datagrams(at: local)
@@ -262,12 +262,12 @@ struct `Gossip on loopback` {
         _ = try await peers[1].list.apply([batch])
         peers[1].driver.publish(batch)
         #expect(await eventually { peers[0].list.current == batch.position })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `is refused with sentences when its settings make no sense`() throws {
-        let yard = try Yard()
-        var settings = yard.settings("a", seeds: ["nowhere"])
+        let testCluster = try PeerCluster()
+        var settings = testCluster.settings("a", seeds: ["nowhere"])
         settings.bindAddress = "0.0.0.0:0"
         settings.key = nil
         settings.clusterID = ""

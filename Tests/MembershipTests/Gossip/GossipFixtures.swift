@@ -223,7 +223,7 @@ actor MemoryInstallation: ListInstallation {
 }
 
 /// Everything a driver told its shell.
-final class NewsLog: Sendable {
+final class DriverEventLog: Sendable {
     private let news = Mutex<[GossipUpdate]>([])
 
     var all: [GossipUpdate] { news.withLock(\.self) }
@@ -245,13 +245,13 @@ struct Peer {
     let name: NodeName
     let driver: GossipDriver
     let list: MemoryList
-    let news: NewsLog
+    let news: DriverEventLog
 
     var address: String { "127.0.0.1:\(driver.boundPort)" }
 }
 
 /// Peers of one test, in a folder that goes with it.
-final class Yard {
+final class PeerCluster {
     let folder: String
     let key = SecretKey.random()
     private(set) var peers: [Peer] = []
@@ -288,7 +288,7 @@ final class Yard {
         adjust: (inout GossipSettings) -> Void = { _ in }
     ) async throws -> Peer {
         let known = seeds ?? peers.first.map { [$0.address] } ?? []
-        let news = NewsLog()
+        let news = DriverEventLog()
         var settings = settings(name, key: key, seeds: known)
         adjust(&settings)
         let driver = try GossipDriver(
@@ -318,7 +318,7 @@ func eventually(
         if await condition() { return true }
         // Two milliseconds of somebody else's turn; the deadline, not this, decides.
         await withCheckedContinuation { continuation in
-            Clockwork.loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(2))) {
+            SharedLoop.loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(2))) {
                 continuation.resume()
             }
         }
@@ -326,7 +326,7 @@ func eventually(
     return await condition()
 }
 
-private enum Clockwork {
+private enum SharedLoop {
     static let loop = EventLoop(name: "test-clock")
 }
 

@@ -13,12 +13,12 @@ import Vocabulary
 struct `A gossip shell` {
     @Test(arguments: [1, 7, 60, 300])
     func `passes on what its list got by itself`(count: Int) async throws {
-        let yard = try Yard()
+        let testCluster = try PeerCluster()
         // Nobody hears of it by being asked whether it is alive.
         for name in ["a", "b", "c"] {
-            try await yard.start(name) { $0.tuning.probeInterval = .seconds(3_600) }
+            try await testCluster.start(name) { $0.tuning.probeInterval = .seconds(3_600) }
         }
-        let peers = yard.peers
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 3 } })
         let first = peers[0]
         for _ in 0..<count { _ = try await first.list.apply([first.list.next()]) }
@@ -34,20 +34,20 @@ struct `A gossip shell` {
         _ = try await peers[2].list.apply([next])
         peers[2].driver.listMoved(to: next.position)
         #expect(await eventually { peers.allSatisfy { $0.list.current == next.position } })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `sends two whole lists at a time, and says to others that it is busy`() async throws
     {
-        let yard = try Yard()
-        let full = try await yard.start("full")
+        let testCluster = try PeerCluster()
+        let full = try await testCluster.start("full")
         for _ in 0..<10 { _ = try await full.list.apply([full.list.next()]) }
         let address = try #require(SocketAddress(full.address))
         let loop = EventLoop(name: "guest")
         defer { loop.stop() }
         let guest = StreamService(
             loop: loop,
-            keys: GossipKeys(key: yard.key, clusterID: "test"),
+            keys: GossipKeys(key: testCluster.key, clusterID: "test"),
             list: MemoryList(),
             name: NodeName("guest")
         )
@@ -75,18 +75,18 @@ struct `A gossip shell` {
         // Both hang up in the middle; somebody else has their places.
         #expect(await eventually { if case .chunk? = await ask() { true } else { false } })
         await guest.closeAll()
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `is patient with a silent member whose host takes streams`() async throws {
-        let yard = try Yard()
+        let testCluster = try PeerCluster()
         for name in ["a", "b", "stopped", "dead"] {
-            try await yard.start(name) {
+            try await testCluster.start(name) {
                 $0.tuning.probeInterval = .milliseconds(300)
                 $0.tuning.suspendedGrace = .seconds(60)
             }
         }
-        let peers = yard.peers
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 4 } })
         // As with a stopped process: the kernel takes streams, and nobody answers.
         let goOn = DispatchSemaphore(value: 0)
@@ -103,6 +103,6 @@ struct `A gossip shell` {
         )
         #expect(peers[..<2].allSatisfy { state("stopped", seenBy: $0) == .alive })
         goOn.signal()
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 }

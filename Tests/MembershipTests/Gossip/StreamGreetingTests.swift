@@ -8,8 +8,8 @@ import Vocabulary
 @testable import Membership
 
 /// Two ends of one connection, on loops of their own.
-private struct Line {
-    static let patience = Duration.seconds(5)
+private struct ConnectionPair {
+    static let waitLimit = Duration.seconds(5)
 
     let loop = EventLoop(name: "line")
     let listener: Socket
@@ -22,7 +22,7 @@ private struct Line {
     }
 
     var readiness: Readiness {
-        Readiness(on: loop, until: SystemClock.monotonic.advanced(by: Self.patience))
+        Readiness(on: loop, until: SystemClock.monotonic.advanced(by: Self.waitLimit))
     }
 
     func accepted() async -> Socket? {
@@ -91,11 +91,11 @@ struct `Stream greetings` {
     }
 
     /// What came of a guest under `guest` at a host under `host`, at either end.
-    private func meet(
+    private func runHandshake(
         _ guest: GossipKeys,
         _ host: GossipKeys
     ) async throws -> (guest: GossipStreamError?, host: GossipStreamError?) {
-        let line = try Line()
+        let line = try ConnectionPair()
         async let dialled: GossipStreamError? = {
             do throws(GossipStreamError) {
                 var pipe = try await StreamPipe.dial(
@@ -124,9 +124,9 @@ struct `Stream greetings` {
     @Test func `let two talk whose keys in use differ, if the host has both`() async throws {
         let (wider, id) = try ring.adding(.random(), at: .epoch, by: "li")
         let (old, both) = (GossipKeys(ring), GossipKeys(try wider.using(id)))
-        let forth = try await meet(old, both)
+        let forth = try await runHandshake(old, both)
         #expect(forth == (nil, nil))
-        let back = try await meet(both, old)
+        let back = try await runHandshake(both, old)
         #expect(back.guest == .keyRefused(id, theirs: .first))
         #expect(back.host == .unknownKey(id))
     }
@@ -134,20 +134,20 @@ struct `Stream greetings` {
     @Test func `tell two clusters apart by name, on both sides`() async throws {
         let other = GossipKeys(KeyRing(first: .random(), clusterID: "other"))
         let own = GossipKeys(ring)
-        let met = try await meet(other, own)
+        let met = try await runHandshake(other, own)
         #expect(met.guest == .otherCluster(own.ring.clusterFingerprint))
         #expect(met.host == .otherCluster(other.ring.clusterFingerprint))
     }
 
     @Test func `let nobody in who has the names and not the key`() async throws {
         let falseRing = KeyRing(first: .random(), clusterID: "test")
-        let met = try await meet(GossipKeys(falseRing), GossipKeys(ring))
+        let met = try await runHandshake(GossipKeys(falseRing), GossipKeys(ring))
         #expect(met.host == .foreign)
         #expect(met.guest != nil)
     }
 
     @Test func `are not believed of a longer first frame than a proof needs`() async throws {
-        let line = try Line()
+        let line = try ConnectionPair()
         let keys = GossipKeys(ring)
         let guest = try Socket.connecting(to: line.address)
         let socket = try #require(await line.accepted())
@@ -166,7 +166,7 @@ struct `Stream greetings` {
     }
 
     @Test func `of a stranger are answered by no more than they are long`() async throws {
-        let line = try Line()
+        let line = try ConnectionPair()
         let guest = try Socket.connecting(to: line.address)
         let socket = try #require(await line.accepted())
         let keys = GossipKeys(ring)
@@ -181,13 +181,13 @@ struct `Stream greetings` {
             _ = try await StreamPipe.accept(socket, keys: keys, readiness: line.readiness)
         } catch { fault = error }
         #expect(fault == .unknownKey(KeyID(9)))
-        var heard: [UInt8] = []
+        var receivedBytes: [UInt8] = []
         _ = await eventually {
-            if case .bytes(let bytes) = guest.read(atMost: 1_000) { heard += bytes }
-            return heard.count >= StreamHandshake.length
+            if case .bytes(let bytes) = guest.read(atMost: 1_000) { receivedBytes += bytes }
+            return receivedBytes.count >= StreamHandshake.length
         }
-        #expect(heard.count == StreamHandshake.length)
-        #expect(StreamHandshake(heard)?.status == .unknownKey)
-        #expect(StreamHandshake(heard)?.key == .first)
+        #expect(receivedBytes.count == StreamHandshake.length)
+        #expect(StreamHandshake(receivedBytes)?.status == .unknownKey)
+        #expect(StreamHandshake(receivedBytes)?.key == .first)
     }
 }

@@ -9,10 +9,10 @@ import Vocabulary
 
 @Suite struct `A member whose list is coming from the store` {
     @Test func `finds nothing wrong when gossip would bring it too`() async throws {
-        let yard = try Yard()
-        let replica = try Replica(ReplicaSettings(path: yard.folder + "/list.db"))
+        let testCluster = try PeerCluster()
+        let replica = try Replica(ReplicaSettings(path: testCluster.folder + "/list.db"))
         let driver = try GossipDriver(
-            settings: yard.settings("a", seeds: []),
+            settings: testCluster.settings("a", seeds: []),
             list: replica,
             log: DaemonLog(name: "a", minimumLevel: .error),
             onChange: { _ in }

@@ -13,7 +13,7 @@ import Vocabulary
 @testable import Membership
 
 /// One member with everything that keeps its keys, beside others on loopback.
-private struct Keyed {
+private struct KeyedMember {
     let name: NodeName
     let driver: GossipDriver
     let replica: Replica
@@ -29,18 +29,18 @@ private struct Keyed {
 }
 
 /// Members with one store, in folders that go with the yard.
-private final class KeyYard {
-    let yard: Yard
+private final class KeyCluster {
+    let testCluster: PeerCluster
     let store = InMemoryLeaseStore(clock: { SystemClock.wall })
     let first: KeyRing
-    private(set) var members: [String: Keyed] = [:]
+    private(set) var members: [String: KeyedMember] = [:]
 
     init() throws {
-        yard = try Yard()
-        first = KeyRing(first: yard.key)
+        testCluster = try PeerCluster()
+        first = KeyRing(first: testCluster.key)
     }
 
-    func folder(_ name: String) -> String { "\(yard.folder)/\(name)" }
+    func folder(_ name: String) -> String { "\(testCluster.folder)/\(name)" }
 
     @discardableResult
     func start(
@@ -49,11 +49,14 @@ private final class KeyYard {
         given ring: KeyRing? = nil,
         seeds: [String]? = nil,
         looks: Bool = true
-    ) async throws -> Keyed {
+    ) async throws -> KeyedMember {
         let folder = folder(name)
         try FileStore.makeFolder(folder)
         let keys = GossipKeys(try KeyFiles.ring(given: ring ?? first, folder: folder))
-        var settings = yard.settings(name, seeds: seeds ?? running.first.map { [$0.address] } ?? [])
+        var settings = testCluster.settings(
+            name,
+            seeds: seeds ?? running.first.map { [$0.address] } ?? []
+        )
         settings.role = role
         settings.keys = keys
         settings.clusterID = keys.ring.clusterID
@@ -79,7 +82,7 @@ private final class KeyYard {
         _ = await StoreTailer(store: store, list: replica).catchUp()
         if looks { await manager.sync() }
         await driver.start()
-        let keyed = Keyed(
+        let keyed = KeyedMember(
             name: NodeName(name),
             driver: driver,
             replica: replica,
@@ -105,7 +108,7 @@ private final class KeyYard {
         for member in running { await member.driver.stop() }
     }
 
-    var running: [Keyed] { members.keys.sorted().compactMap { members[$0] } }
+    var running: [KeyedMember] { members.keys.sorted().compactMap { members[$0] } }
     var names: [String] { members.keys.sorted() }
 
     /// Whether gossip has brought every copy to the store's head; nobody here reads its log.
@@ -126,7 +129,7 @@ private final class KeyYard {
 
 @Suite(.tags(.integration), .serialized)
 struct `Changing keys` {
-    private func added(_ master: Keyed) async throws -> KeyID {
+    private func added(_ master: KeyedMember) async throws -> KeyID {
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.adding(.random(), at: SystemClock.wall, by: "li").ring
         }
@@ -134,8 +137,8 @@ struct `Changing keys` {
     }
 
     @Test func `takes all sealed values along, in commits that any store takes`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
         let old = master.keys.ring
         let id = try await added(master)
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
@@ -157,29 +160,32 @@ struct `Changing keys` {
                 change: change
             )
         }
-        let written = try await yard.store.commit(edits, id: RequestID("r"), author: "li")
+        let written = try await testCluster.store.commit(edits, id: RequestID("r"), author: "li")
 
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.removing(old.used)
         }
         for (key, value) in values {
-            let record = try #require(await yard.store.object(key))
+            let record = try #require(await testCluster.store.object(key))
             #expect(EncryptedValues(of: record).decrypted(by: ring.vault) == ["v": value])
         }
-        let commits = try await yard.store.changes(after: written.position.revision, limit: 100)
+        let commits = try await testCluster.store.changes(
+            after: written.position.revision,
+            limit: 100
+        )
         #expect(commits.allSatisfy { $0.records.map(\.body.count).reduce(0, +) <= 256 << 10 })
         // A master that dies on the way has dropped no key yet.
         #expect(commits.last?.records.map(\.key) == [EncryptedRing.key])
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `loses no packet and no member while gossip goes on`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
-        for name in ["a", "b", "c"] { try await yard.start(name) }
-        #expect(await yard.eachSeesAll())
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
+        for name in ["a", "b", "c"] { try await testCluster.start(name) }
+        #expect(await testCluster.eachSeesAll())
 
-        func tellOne(by writer: Keyed) async throws {
+        func tellOne(by writer: KeyedMember) async throws {
             let key = ObjectKey(tenant: "default", kind: .pool, name: "one")
             try await writer.manager.commit([
                 ObjectEdit(
@@ -189,29 +195,29 @@ struct `Changing keys` {
                     change: .put(body: Array("{}".utf8), policy: nil)
                 )
             ])
-            #expect(await yard.eachIsCurrent())
+            #expect(await testCluster.eachIsCurrent())
         }
 
-        let names = yard.names
-        #expect(await yard.eachIsCurrent())
+        let names = testCluster.names
+        #expect(await testCluster.eachIsCurrent())
         for round in 0..<3 {
             let old = master.keys.ring.used
             let id = try await added(master)
-            #expect(await yard.eachIsCurrent())
+            #expect(await testCluster.eachIsCurrent())
             // In between, some have the new key and some have not.
             for name in names {
-                await yard.members[name]?.manager.sync()
-                try await tellOne(by: yard.running[round % 4])
+                await testCluster.members[name]?.manager.sync()
+                try await tellOne(by: testCluster.running[round % 4])
             }
             _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
-            #expect(await yard.eachIsCurrent())
+            #expect(await testCluster.eachIsCurrent())
             // Now some seal with the new key and some with the old one.
             for name in names {
-                await yard.members[name]?.manager.sync()
-                try await tellOne(by: yard.running[(round + 1) % 4])
+                await testCluster.members[name]?.manager.sync()
+                try await tellOne(by: testCluster.running[(round + 1) % 4])
             }
             let seen = await eventually {
-                yard.running.allSatisfy { keyed in
+                testCluster.running.allSatisfy { keyed in
                     let others = names.filter { $0 != keyed.name.text }
                     return others.allSatisfy { keyed.driver.keysSeen[NodeName($0)] == id }
                 }
@@ -220,57 +226,57 @@ struct `Changing keys` {
             _ = try await master.manager.change { ring throws(KeyRingError) in
                 try ring.removing(old)
             }
-            #expect(await yard.eachIsCurrent())
-            await yard.lookAll()
-            try await tellOne(by: yard.running[round])
-            #expect(yard.running.allSatisfy { $0.ids == [id.rawValue] })
+            #expect(await testCluster.eachIsCurrent())
+            await testCluster.lookAll()
+            try await tellOne(by: testCluster.running[round])
+            #expect(testCluster.running.allSatisfy { $0.ids == [id.rawValue] })
         }
-        for keyed in yard.running {
+        for keyed in testCluster.running {
             let counters = keyed.driver.counters
             #expect(counters.refused == 0 && counters.unknownKeys == 0, "\(keyed.name)")
             #expect(keyed.alive == names)
         }
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `reaches a member that was away through all of it`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
-        for name in ["a", "b"] { try await yard.start(name) }
-        #expect(await yard.eachSeesAll())
-        await yard.stop("b")
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
+        for name in ["a", "b"] { try await testCluster.start(name) }
+        #expect(await testCluster.eachSeesAll())
+        await testCluster.stop("b")
         for _ in 0..<2 {
             let old = master.keys.ring.used
             let id = try await added(master)
             _ = try await master.manager.change { ring throws(KeyRingError) in
                 try ring.using(id).removing(old)
             }
-            await yard.lookAll()
+            await testCluster.lookAll()
         }
         #expect(master.keys.ring.entries.map(\.id.rawValue) == [3])
         // It knows key 1, by its own file and by the operator's; and where the others were.
-        let back = try await yard.start("b", seeds: [])
+        let back = try await testCluster.start("b", seeds: [])
         #expect(back.ids == [3])
-        #expect(await yard.eachSeesAll())
+        #expect(await testCluster.eachSeesAll())
         // It needs the store no more: the ring is in its folder.
-        let kept = try KeyFiles.ring(given: yard.first, folder: yard.folder("b"))
+        let kept = try KeyFiles.ring(given: testCluster.first, folder: testCluster.folder("b"))
         #expect(kept == master.keys.ring)
-        #expect(FileStore.mode(of: KeyFiles.ringPath(in: yard.folder("b"))) == 0o600)
-        #expect(FileStore.mode(of: "\(yard.folder("b"))/identity") == 0o600)
-        await yard.stopAll()
+        #expect(FileStore.mode(of: KeyFiles.ringPath(in: testCluster.folder("b"))) == 0o600)
+        #expect(FileStore.mode(of: "\(testCluster.folder("b"))/identity") == 0o600)
+        await testCluster.stopAll()
     }
 
     @Test func `tells a member that has missed it, and those it knocks at, which key is lacking`()
         async throws
     {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
         let id = try await added(master)
         _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(id).removing(.first)
         }
         // It does not look into the store: only gossip, under a key that is gone.
-        let late = try await yard.start("late", looks: false)
+        let late = try await testCluster.start("late", looks: false)
         #expect(await eventually { master.driver.counters.unknownKeys > 0 })
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })
         #expect(late.alive == ["late"] && master.alive == ["m"])
@@ -280,24 +286,24 @@ struct `Changing keys` {
         await late.manager.sync()
         #expect(late.ids == [2])
         #expect(await eventually { late.alive == ["late", "m"] })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `is sealed to a newcomer by a master, and not to one that is forgotten`()
         async throws
     {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
-        try await yard.start("a")
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
+        try await testCluster.start("a")
         _ = try await added(master)
         // It was not there when the ring was sealed, and comes with the first key only.
-        let late = try await yard.start("late")
+        let late = try await testCluster.start("late")
         #expect(late.ids == [1])
         await master.manager.sync()
         await late.manager.sync()
         #expect(late.ids == [1, 2])
 
-        await yard.stop("a")
+        await testCluster.stop("a")
         _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(KeyID(2))
         }
@@ -308,23 +314,23 @@ struct `Changing keys` {
             by: "li"
         )
         #expect(ring.entries.map(\.id.rawValue) == [1, 2, 3])
-        let record = try #require(await yard.store.object(EncryptedRing.key))
+        let record = try #require(await testCluster.store.object(EncryptedRing.key))
         let sealed = try EncryptedRing(body: record.body)
         #expect(sealed.recipients.keys.sorted() == [NodeName("late"), NodeName("m")])
-        let thief = try KeyFiles.identity(in: yard.folder("a"))
+        let thief = try KeyFiles.identity(in: testCluster.folder("a"))
         #expect(try sealed.decrypted(by: thief, of: NodeName("a")) == nil)
         #expect(try sealed.decrypted(by: thief, of: NodeName("late")) == nil)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `goes on with no key that somebody was given who is forgotten`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
-        try await yard.start("a")
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
+        try await testCluster.start("a")
         _ = try await added(master)
-        await yard.members["a"]?.manager.sync()
-        #expect(yard.members["a"]?.ids == [1, 2])
-        await yard.stop("a")
+        await testCluster.members["a"]?.manager.sync()
+        #expect(testCluster.members["a"]?.ids == [1, 2])
+        await testCluster.stop("a")
         // Key 2 waits, and the one that is gone for good has it.
         func forget() async throws -> KeyRing {
             try await master.manager.add(
@@ -339,19 +345,22 @@ struct `Changing keys` {
         #expect(master.keys.ring == ring)
         // Doing it twice adds one key.
         #expect(try await forget().entries == ring.entries)
-        let record = try #require(await yard.store.object(EncryptedRing.key))
+        let record = try #require(await testCluster.store.object(EncryptedRing.key))
         let sealed = try EncryptedRing(body: record.body)
-        let thief = try KeyFiles.identity(in: yard.folder("a"))
+        let thief = try KeyFiles.identity(in: testCluster.folder("a"))
         #expect(try sealed.decrypted(by: thief, of: NodeName("a")) == nil)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `leaves no key readable in the store`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
-        try await yard.start("a")
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
+        try await testCluster.start("a")
         _ = try await added(master)
-        let (records, _) = await yard.store.snapshot(after: Optional<ObjectKey>.none, limit: 100)
+        let (records, _) = await testCluster.store.snapshot(
+            after: Optional<ObjectKey>.none,
+            limit: 100
+        )
         #expect(records.count == 3)
         let texts = records.map { String(decoding: $0.body, as: UTF8.self) }
         for entry in master.keys.ring.entries {
@@ -362,57 +371,57 @@ struct `Changing keys` {
             body: records.first { $0.key == EncryptedRing.key }?.body ?? []
         )
         #expect(try EncryptedRing(body: sealed.body) == sealed)
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `by two masters at once ends in one ring`() async throws {
-        let yard = try KeyYard()
-        let one = try await yard.start("m1", .master)
-        let two = try await yard.start("m2", .master)
+        let testCluster = try KeyCluster()
+        let one = try await testCluster.start("m1", .master)
+        let two = try await testCluster.start("m2", .master)
         async let first = added(one)
         async let second = added(two)
         _ = try await (first, second)
-        await yard.lookAll()
+        await testCluster.lookAll()
         #expect(one.keys.ring == two.keys.ring)
         #expect(one.ids == [1, 2])
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `finds the others by the store alone`() async throws {
-        let yard = try KeyYard()
-        for name in ["a", "b", "c"] { try await yard.start(name, seeds: []) }
-        #expect(await yard.eachSeesAll())
-        await yard.stopAll()
+        let testCluster = try KeyCluster()
+        for name in ["a", "b", "c"] { try await testCluster.start(name, seeds: []) }
+        #expect(await testCluster.eachSeesAll())
+        await testCluster.stopAll()
     }
 
     @Test func `is refused to two clusters in one store, and to a folder of another cluster`()
         async throws
     {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
         _ = try await added(master)
         let stranger = KeyRing(first: .random())
-        let other = try await yard.start("other", given: stranger, seeds: [])
+        let other = try await testCluster.start("other", given: stranger, seeds: [])
         #expect(other.keys.ring == stranger)
         #expect(other.alive == ["other"])
         #expect(
             throws: KeyRingError.otherCluster(
                 theirs: stranger.clusterFingerprint,
-                ours: yard.first.clusterFingerprint
+                ours: testCluster.first.clusterFingerprint
             )
         ) {
-            try KeyFiles.ring(given: stranger, folder: yard.folder("m"))
+            try KeyFiles.ring(given: stranger, folder: testCluster.folder("m"))
         }
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
     @Test func `goes on from a store that was restored to an earlier ring`() async throws {
-        let yard = try KeyYard()
-        let master = try await yard.start("m", .master)
+        let testCluster = try KeyCluster()
+        let master = try await testCluster.start("m", .master)
         let id = try await added(master)
-        let record = try #require(await yard.store.object(EncryptedRing.key))
+        let record = try #require(await testCluster.store.object(EncryptedRing.key))
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
-        _ = try await yard.store.commit(
+        _ = try await testCluster.store.commit(
             [
                 ObjectEdit(
                     key: EncryptedRing.key,
@@ -430,6 +439,6 @@ struct `Changing keys` {
             try ring.removing(.first)
         }
         #expect(ring.entries.map(\.id) == [id])
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 }

@@ -19,14 +19,14 @@ import Vocabulary
 
     /// A node with one job that is due every second, and races for it while `work` is done.
     private func racing(_ work: (Dispatcher) async throws -> Void) async throws {
-        let racer = Racer(
+        let dispatcherFixture = DispatcherFixture(
             jobs: 1,
             slots: 8,
             store: store,
             session: HeldStore.session,
             start: { [self] order in started.withLock { $0.append(order.grant.run) } }
         )
-        try await racer.race(work)
+        try await dispatcherFixture.race(work)
     }
 
     @Test func `a run whose claim is still being answered is not forgotten`() async throws {

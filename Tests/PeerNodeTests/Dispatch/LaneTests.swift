@@ -119,7 +119,7 @@ import Vocabulary
     }
 
     /// The claim of the shop, which is under way while two more of its jobs come due.
-    private mutating func stallShop() throws -> Claim {
+    private mutating func stallTenant() throws -> Claim {
         let first = at(1, .scheduler(.deadlineReached))
         try #require(first.map(\.jobs) == [["plain-1"], ["bank-1"], ["shop-1"]])
         #expect(at(1, win(first[0])) == [])
@@ -129,13 +129,13 @@ import Vocabulary
     }
 
     @Test mutating func `plain jobs are claimed and started while chains wait`() throws {
-        _ = try stallShop()
+        _ = try stallTenant()
         #expect(started == ["plain-1"])
         #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
     }
 
     @Test mutating func `what has waited in a lane goes in one claim, and is started`() throws {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         let next = at(3, win(shop))
         try #require(next.map(\.jobs) == [["shop-2", "shop-3"]])
         #expect(at(3, win(next[0])) == [])
@@ -143,7 +143,7 @@ import Vocabulary
     }
 
     @Test mutating func `what has waited is not sent once the node drains`() throws {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         #expect(at(3, .draining(true)) == [])
         #expect(at(3, win(shop)) == [])
     }
@@ -151,7 +151,7 @@ import Vocabulary
     @Test mutating func `a lane that is refused holds no plain job back, and is tried again`()
         throws
     {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         #expect(at(4, .failed(shop.id, isUnknown: false)).map(\.jobs) == [["plain-4"]])
         let again = at(5, .scheduler(.deadlineReached)) + at(5, .scheduler(.cursors(cursors)))
         #expect(again.flatMap(\.jobs).contains("shop-1"))
@@ -159,7 +159,7 @@ import Vocabulary
 
     @Test mutating func `a lane leaves as many slots as it holds, and goes on when it can`() throws
     {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         let pendingStarts = parts(1...20, of: "shop-1")
         #expect(at(3, .scheduler(.pendingStarts(pendingStarts))) == [])
         #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
@@ -174,7 +174,7 @@ import Vocabulary
     }
 
     @Test mutating func `a freed slot goes past what waits for a full lane`() throws {
-        _ = try stallShop()
+        _ = try stallTenant()
         // These take all free slots but one, which the shop has to leave to the other tenants.
         let others = parts(1...1, of: "plain-4") + parts(2...2, of: "mill-p")
         let filling = try #require(at(3, .scheduler(.pendingStarts(others))).first)
@@ -194,7 +194,7 @@ import Vocabulary
     }
 
     @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
         #expect(machine.scheduling.claims == 2)
         #expect(at(4, .scheduler(.deadlineReached)) == [shop])
@@ -202,7 +202,7 @@ import Vocabulary
 
     @Test mutating func `what has waited is not sent once the session is no longer trusted`() throws
     {
-        let shop = try stallShop()
+        let shop = try stallTenant()
         #expect(at(11, .claimed(shop.id, [.taken(cursor: start)])) == [])
         #expect(machine.scheduling.claims == 1)
     }
@@ -229,7 +229,7 @@ import Vocabulary
     @Test func `an end waits for those of its own lane only, and is sent once`() async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
-        let store = StalledShop()
+        let store = StalledTenantStore()
         let recorded = Mutex<Set<String>>([])
         let completions = Completions(
             loop: loop,
@@ -326,7 +326,7 @@ private final class SmallStore: PartialStore {
 }
 
 /// Answers no end of the tenant `shop` before it is let go.
-private final class StalledShop: PartialStore {
+private final class StalledTenantStore: PartialStore {
     let gate = Gate()
     let states = Mutex<[RunState]>([])
 

@@ -10,7 +10,7 @@ import Scheduler
 import Vocabulary
 
 /// A dispatcher whose jobs are due every second, and around it nothing but the store.
-struct Racer: Sendable {
+struct DispatcherFixture: Sendable {
     private let loop = EventLoop(name: "racer")
     private let me = NodeName("n1")
     private let dispatcher: Dispatcher

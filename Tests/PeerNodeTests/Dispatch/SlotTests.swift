@@ -11,16 +11,16 @@ import Vocabulary
 
 @Suite struct SlotTests {
     @Test func `a run that is not started gives back its own slot and no other`() async throws {
-        let store = DoubtfulStore()
+        let store = WrongDigestStore()
         let started = Mutex(0)
-        let racer = Racer(
+        let dispatcherFixture = DispatcherFixture(
             jobs: 4,
             slots: 2,
             store: store,
             session: SessionID(7),
             start: { _ in started.withLock { $0 += 1 } }
         )
-        try await racer.race { _ in
+        try await dispatcherFixture.race { _ in
             // Of the first two runs only the second is started; so there is room for one more.
             try await requireEventually { started.withLock { $0 } >= 2 }
             #expect(store.claims.prefix(2) == [2, 1])
@@ -29,7 +29,7 @@ import Vocabulary
 }
 
 /// Grants every claim, the first run of all under a digest that no node has.
-private final class DoubtfulStore: PartialStore {
+private final class WrongDigestStore: PartialStore {
     private let sizes = Mutex<[Int]>([])
 
     /// How many runs each claim asked for.

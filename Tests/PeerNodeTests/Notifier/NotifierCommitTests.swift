@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Operations
 
 /// A store that takes only so many bytes at once, and fails as it is told to.
-private final class NarrowStore: Sendable {
+private final class SizeLimitedStore: Sendable {
     let store = InMemoryLeaseStore { .epoch }
     /// The keys that each commit has put, but for the record.
     let commits = Mutex<[[String]]>([])
@@ -78,7 +78,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
 @Suite struct `The notifier's commits` {
     @Test func `keep within bytes and writes, and part nothing that belongs together`() async throws
     {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         committer.pending.add(each: (0..<1_100).map { change("small\($0)", bytes: 1) })
         for name in ["a", "b"] {
@@ -89,7 +89,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `shrink for a store that takes less, and lose nothing`() async throws {
-        let narrow = NarrowStore(bytes: 50_000)
+        let narrow = SizeLimitedStore(bytes: 50_000)
         var committer = try await narrow.committer()
         let keys = (0..<100).map { "k\($0)" }
         committer.pending.add(together: keys.map { change($0, bytes: 4_000) })
@@ -98,7 +98,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `set aside what is too large alone, say so, and go on`() async throws {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var long = change("whole", bytes: 2 << 20)
         long.substitute = [.put("abridged", [1])]
@@ -114,7 +114,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `move the place in the events only with the last of their changes`() async throws {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var place = committer.record.checkpoint
         place.position = EventPosition(epoch: 1, commit: 7)
@@ -126,7 +126,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `outlast a full store and a lost answer, and are made once`() async throws {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         narrow.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
         var committer = try await narrow.committer()
         committer.pending.add(each: [change("k", bytes: 1)])
@@ -135,7 +135,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `end once another notifier has begun`() async throws {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var former = try await narrow.committer()
         var next = try await narrow.committer()
         try await narrow.commit(&next)
@@ -145,7 +145,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `carry the paces of the slow channels, however many are fast`() async throws {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
         for number in 0..<500 { committer.record.sendRates["fast\(number)"] = ["starts": starts] }

@@ -138,7 +138,7 @@ import Vocabulary
     @Test(arguments: [true, false], [true, false])
     func `has one node tell of the store while sessions lapse`(hasOld: Bool, isReadable: Bool) {
         var members = NotifierFixture(nodes: 5, policy: ["when": "store-trouble"]).members
-        func tellers() -> [NodeName] {
+        func reportingNodes() -> [NodeName] {
             members.filter { member in
                 var election = LeaderElection(member.name)
                 election.rank(members)
@@ -146,14 +146,14 @@ import Vocabulary
                     && election.reportsOutages(isReadable: isReadable)
             }.map(\.name)
         }
-        let first = tellers()
+        let first = reportingNodes()
         if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
             members[other].release = "0.2.0"
         }
         let places = members.indices.sorted { one, _ in [members[one].name] == first }
         for place in places where members[place].release != "0.2.0" {
             members[place].flags = .sessionLost
-            #expect(tellers() == first && first.count == 1)
+            #expect(reportingNodes() == first && first.count == 1)
         }
     }
 

@@ -19,7 +19,7 @@ import Vocabulary
         fixture.arrived.compactMap(\.message.alert).map { $0.isRecovery ? nil : $0.kind }
     }
 
-    private func owe(_ work: @escaping (Instant) -> Obligation.Work?) {
+    private func addObligation(_ work: @escaping (Instant) -> Obligation.Work?) {
         let run = fixture.run(.open)
         fixture.snapshot = { now in
             var snapshot = ScanSnapshot()
@@ -33,7 +33,7 @@ import Vocabulary
     }
 
     @Test func `is sent once, outlasts its notifier, and recovers when it is done`() {
-        owe { _ in .kill(RunID("R")) }
+        addObligation { _ in .kill(RunID("R")) }
         fixture.pass(seconds: 40)
         #expect(told == [])
         fixture.pass(seconds: 15)
@@ -48,7 +48,7 @@ import Vocabulary
         }
         fixture.pass(seconds: 30)
         #expect(told == [.overdue])
-        owe { _ in nil }
+        addObligation { _ in nil }
         fixture.pass(seconds: 5)
         #expect(told == [.overdue, nil])
     }
@@ -66,13 +66,13 @@ import Vocabulary
     }
 
     @Test func `is neither a queue that moves, nor what an outage has held up`() {
-        owe {
+        addObligation {
             .start(
                 RunKey(job: UID("etl"), scheduledTime: Instant(unixSeconds: $0.unixSeconds / 30))
             )
         }
         fixture.pass(seconds: 300)
-        owe { _ in .kill(RunID("R")) }
+        addObligation { _ in .kill(RunID("R")) }
         for (isAway, seconds) in [(false, 10), (true, 300), (false, 10)] {
             fixture.isStoreAway = isAway
             fixture.pass(seconds: seconds)
