@@ -4,7 +4,7 @@ import Messages
 import Testing
 import Vocabulary
 
-@Suite struct `What is shown of messages` {
+@Suite struct `The API view of messages` {
     private let noon = Instant(unixSeconds: 1_800_000_000)
 
     private func message(to recipient: String = "ada") -> Message {
@@ -36,14 +36,14 @@ import Vocabulary
         #expect(view.document.value == ["title": "Sales", "text": "See below."])
     }
 
-    @Test func `has nothing that a private one says`() {
+    @Test func `has no content of a private message`() {
         var message = message()
         message.isPrivate = true
         let view = MessageView(message)
         #expect(view.title.isEmpty && view.rows == 0 && view.document.value == [:])
     }
 
-    @Test func `of one request is first the one that is not sent`() {
+    @Test func `of one request lists the unsent one first`() {
         var sent = message(to: "ada")
         sent.state = .sent
         let views = [sent, message(to: "bob")].map(MessageView.init)
@@ -68,7 +68,7 @@ import Vocabulary
         #expect(throws: Problem.self) { try SendingQuery(query: [("wait", "61s")]) }
     }
 
-    @Test func `of a try is what earlier releases store`() {
+    @Test func `of an attempt is what earlier releases store`() {
         var attempt = Attempt(.later, "HTTP 429")
         attempt.pause = .seconds(5)
         attempt.providerID = "SM7"

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `A whole object that is sent` {
-    @Test func `may have all that was answered, of any type`() throws {
+    @Test func `may have every field of a response, of any type`() throws {
         let body: Value = [
             "kind": 7, "name": "a", "version": "3", "uid": [], "status": ["next": .null],
             "spec": ["shell": "true"],
@@ -17,7 +17,7 @@ import Vocabulary
     }
 
     /// An empty spec is a valid calendar, and would take the place of the present one.
-    @Test func `keeps a spec that is null apart from an empty one`() throws {
+    @Test func `distinguishes a null spec from an empty one`() throws {
         #expect(try ObjectRequest<CalendarSpec>(checking: ["spec": .null]).spec.value == .null)
         #expect(try ObjectRequest<CalendarSpec>(checking: [:]).spec.value == [:])
     }
@@ -25,7 +25,7 @@ import Vocabulary
 
 @Suite struct `The endpoints of a kind` {
     @Test(arguments: ManifestKind.allCases)
-    func `stand under its plural, and name the type of its spec`(kind: ManifestKind) {
+    func `are under its plural, and name the type of its spec`(kind: ManifestKind) {
         let endpoints = Endpoints.objects(of: kind)
         #expect(endpoints.list().path == "/v1/\(kind.plural)")
         #expect(endpoints.show("a/b").path == "/v1/\(kind.plural)/a%2Fb")
@@ -68,7 +68,7 @@ import Vocabulary
         ])
     }
 
-    @Test func `adds up to one answer, which keeps what only a later release knows`() {
+    @Test func `adds up to one response, which keeps fields of a later release`() {
         let first = part(from: 1, "start")
         let second = part(from: 2, "start-later")
         let sum = second.changed { $0.include(earlier: first.content) }

@@ -49,7 +49,7 @@ import Vocabulary
         #expect(put.items("parameters")[1]["schema"]?["maximum"] == 1_000)
     }
 
-    @Test func `closes its request, and leaves its answer open for later fields`() throws {
+    @Test func `has a closed request schema, and a response schema open to later fields`() throws {
         let request = try #require(put["requestBody"]?["content"]?["application/json"])
         #expect(request["schema"]?["additionalProperties"] == false)
         #expect(try schema("Parcel")["additionalProperties"] == nil)
@@ -86,7 +86,7 @@ import Vocabulary
         #expect(tasks["sql"]?["properties"]?["statement"] != nil)
     }
 
-    @Test func `asks no token where anybody may call`() throws {
+    @Test func `requires no token for public endpoints`() throws {
         let health = try #require(document["paths"]?["/healthz"]?["get"])
         #expect(health["security"] == [] && health["parameters"] == [])
         #expect(health["responses"]?["200"]?["content"] == ["text/plain": [:]])
@@ -95,7 +95,7 @@ import Vocabulary
 }
 
 @Suite struct `A refusal` {
-    @Test func `is written with its faults and all that it brings`() {
+    @Test func `is encoded with its errors and all its details`() {
         let problem = Problem(
             .quota,
             .relaying("Too many."),

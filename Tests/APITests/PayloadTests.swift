@@ -4,11 +4,11 @@ import Testing
 import Vocabulary
 
 @Suite struct `A payload` {
-    @Test func `writes what is always there, as null if need be, and nothing else unasked`() {
+    @Test func `writes required fields, as null if necessary, and no unset ones`() {
         #expect(ParcelView().value == ["name": "", "size": "small", "sent": .null])
     }
 
-    @Test func `reads what it writes`() throws {
+    @Test func `round-trips`() throws {
         let parcel = ParcelView { parcel in
             parcel.name = "books"
             parcel.size = OpenEnum(.large)
@@ -21,14 +21,14 @@ import Vocabulary
         #expect(ParcelView(lenient: parcel.value) == parcel)
     }
 
-    @Test func `tells null from left out where its property has two optionals`() throws {
+    @Test func `distinguishes null from absent for a doubly optional property`() throws {
         let removing = try ParcelView(checking: ["note": .null, "label": .null])
         #expect(removing.note == .some(nil) && removing.label == nil)
         #expect(removing.value["note"] == .null && removing.value["label"] == nil)
         #expect(try ParcelView(checking: [:]).note == .none)
     }
 
-    @Test func `is refused by a master with every fault at its place`() throws {
+    @Test func `is refused by a master with every error at its position`() throws {
         let wrong: Value = ["name": 5, "size": "huge", "label": ["txt": "x"], "weights": [1, "2"]]
         let problem = try #require(throws: Problem.self) { try ParcelView(checking: wrong) }
         #expect(problem.kind == .fieldInvalid)
@@ -38,7 +38,7 @@ import Vocabulary
         #expect(problem.errors[1].detail == #"this is "huge"; write one of small, large"#)
     }
 
-    @Test func `of a later release keeps its unknown words, and passes on its unknown fields`() {
+    @Test func `of a later release keeps its unknown enum values and fields`() {
         let later: Value = [
             "name": "books", "size": "huge", "label": ["text": "up", "ink": "red"],
         ]

@@ -78,7 +78,7 @@ import Vocabulary
 }
 
 /// Members of every release read these in the ledger.
-@Suite struct `The answers that are stored as well` {
+@Suite struct `Responses that are also stored` {
     private let noon = Instant(unixSeconds: 1_800_000_000)
 
     @Test func `keep their fields`() {

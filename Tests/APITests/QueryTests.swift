@@ -19,7 +19,7 @@ import Vocabulary
         #expect(query.isHeavy && query.wait == .seconds(2))
     }
 
-    @Test func `are written so that they are read as the same`() throws {
+    @Test func `round-trip`() throws {
         let query = try read("cursor=c&size=large,small&heavy=true&from=2027-01-01T00:00:00Z")
         let text = query.query.map { "\($0.name)=\($0.value)" }.joined(separator: "&")
         #expect(text == "cursor=c&size=large,small&heavy=1&from=2027-01-01T00:00:00Z")
@@ -31,7 +31,7 @@ import Vocabulary
         #expect(query.states == [OpenEnum(.open), OpenEnum(.open)])
     }
 
-    @Test func `leave a filter out if its word is empty`() throws {
+    @Test func `omit a filter whose value is empty`() throws {
         #expect(try MessagesQuery(query: [("state", "")]) == MessagesQuery())
         #expect(try RunFilterQuery(query: [("state", "")]) == RunFilterQuery())
     }
@@ -57,8 +57,8 @@ import Vocabulary
     }
 }
 
-@Suite struct `A question to an endpoint` {
-    @Test func `has its steps encoded, its parameters and its body`() {
+@Suite struct `A request to an endpoint` {
+    @Test func `has encoded path segments, its parameters and its body`() {
         let question = Endpoints.startJob(
             "etl/día {name}",
             query: WaitQuery { $0.wait = .seconds(2) },

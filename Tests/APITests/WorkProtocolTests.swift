@@ -59,7 +59,7 @@ import Workers
         #expect(view.instructions["ended"]?.isResultAccepted == true)
     }
 
-    @Test func `has every field that a node tells of a worker`() throws {
+    @Test func `has every field that a node reports about a worker`() throws {
         var machine = OfferMachine()
         machine.open(try poll(), as: 1, at: start)
         let told = try #require(machine.view(of: "acme", at: start, .epoch).first)

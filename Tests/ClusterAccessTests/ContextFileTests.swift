@@ -15,7 +15,7 @@ import Testing
         #expect(ContextFile(file.bytes) == file)
     }
 
-    @Test func `keeps its form, and what can be read of one that was fixed by hand`() throws {
+    @Test func `keeps its format, and the readable part of a hand-edited file`() throws {
         let stored = #"""
             {"contexts":{"a":{"authority":"pem","tenant":"shop","token":"t","token_file":"f",\#
             "urls":["u"]},"b":{"urls":[]}},"current":"a"}

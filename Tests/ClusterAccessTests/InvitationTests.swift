@@ -11,14 +11,14 @@ import Vocabulary
         Invitation(addresses: ["[::1]:8470"], authority: "ours", ticket: ticket)
     }
 
-    @Test func `is found in the line that was printed, unless that is cut`() throws {
+    @Test func `is found in the printed line, unless that is truncated`() throws {
         #expect(try Invitation("sudo rota-node join '\(invitation.text)'\r\n") == invitation)
         for length in 0..<invitation.text.count {
             #expect((try? Invitation(String(invitation.text.prefix(length))))?.ticket == nil)
         }
     }
 
-    @Test func `holds until its end, for its own cluster`() throws {
+    @Test func `is valid until it expires, for its own cluster`() throws {
         try ticket.check(key: key, at: end.advanced(by: .milliseconds(-1)))
         #expect(throws: InvitationError.expired(end)) { try ticket.check(key: key, at: end) }
         #expect(throws: InvitationError.invalidSignature) {
@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("node", "master"), ("1800000000", "1900000000")])
-    func `cannot be made to say more`(word: String, other: String) throws {
+    func `cannot be tampered with`(word: String, other: String) throws {
         let forged = try Ticket(ticket.text.replacing(word, with: other))
         #expect(throws: InvitationError.invalidSignature) { try forged.check(key: key, at: .epoch) }
     }

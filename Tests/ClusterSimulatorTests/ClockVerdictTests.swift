@@ -11,7 +11,7 @@ import Testing
         return verdict.isDoubtful
     }
 
-    @Test func `excuses a node beyond half a second from the middle clock, until within 400 ms`() {
+    @Test func `excuses a node over 500 ms from the median clock, until it is within 400 ms`() {
         #expect(!verdict([[500, 500, 500]]))
         #expect(verdict([[501, 501, 501]]))
         #expect(verdict([[501, 501, 501], [401, 401, 401]]))
@@ -26,7 +26,7 @@ import Testing
         #expect(!verdict([[]]))
     }
 
-    @Test func `excuses just while the clock is off`() {
+    @Test func `excuses a node only while its clock is off`() {
         let evidence = Evidence()
         evidence.doubt(1, true, at: 10_000)
         evidence.doubt(1, true, at: 20_000)

@@ -77,13 +77,13 @@ import Vocabulary
         // New York goes back.
         ("10-30", ["11-01T00:30 10-31T01:30", "11-02T01:30 11-02T01:30"]),
     ])
-    func `goes by the newest instant across each clock change`(day: String, pays: [String]) {
+    func `uses the newest scheduled time across each clock change`(day: String, pays: [String]) {
         let found = days(from: day, sync: "30 2 * * *", pay: "30 20 * * *")
         #expect(found["pay"] == pays.map { $0.split(separator: " ").map { Self.instant("\($0)") } })
         #expect(found["load"]?.count == 3 && found["load"]?.allSatisfy { $0[0] == $0[1] } == true)
     }
 
-    @Test func `keeps its instant when it goes on after midnight`() {
+    @Test func `keeps its scheduled time when it continues after midnight`() {
         let found = days(from: "03-27", sync: "55 23 * * *", pay: "0 0 * * *")
         let syncs = ["03-27T22:55", "03-28T22:55", "03-29T21:55"].map(Self.instant)
         let pays = ["03-28T04:00", "03-29T04:00", "03-30T04:00"].map(Self.instant)

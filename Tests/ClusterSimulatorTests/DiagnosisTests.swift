@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct `The diagnosis of waiting starts` {
     @Test(.tags(.randomized))
-    func `is true whenever a start is refused or not tried`() {
+    func `is correct whenever a start is refused or not tried`() {
         var confirmed: Set<String> = []
         for seed: UInt64 in 0..<9 {
             let outcome = DiagnosisScenario(seed: seed).run()
@@ -19,13 +19,13 @@ import Testing
         #expect(expected.subtracting(confirmed) == [])
     }
 
-    @Test func `is true beside 10,000 waiting starts of another job`() {
+    @Test func `is correct beside 10,000 waiting starts of another job`() {
         let outcome = DiagnosisScenario(seed: 4, backlog: 10_000).run()
         #expect(outcome.violations == [] && outcome.confirmed.count > 4)
     }
 
     @Test(arguments: DiagnosisScenario.Mistake.allCases)
-    func `is found wrong after a mistake`(_ mistake: DiagnosisScenario.Mistake) {
+    func `is detected as wrong after an injected bug`(_ mistake: DiagnosisScenario.Mistake) {
         let backlog = mistake == .oldestStartsOnly ? 1_500 : 0
         let seed: UInt64 = mistake == .slotsIgnored ? 0 : 7
         #expect(

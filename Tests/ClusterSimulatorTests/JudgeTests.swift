@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterSimulator
 
 /// A sample of what `simulate-cluster judge` runs for many seeds.
-@Suite struct `The list of problems, under an independent judge` {
+@Suite struct `The list of problems, checked independently` {
     static let faults = LastingFault.all.filter { $0.failureMode == .stalls || $0.call == .finish }
 
     @Test(.tags(.randomized), arguments: faults)
@@ -20,7 +20,7 @@ import Testing
         #expect(outcome.violations == [] && outcome.doneCount > 200)
     }
 
-    @Test func `is found wrong if it has only the causes that are known`() {
+    @Test func `is detected as wrong if it lists only known causes`() {
         let scenario = JudgedScenario(
             seed: 1,
             fault: LastingFault(call: .pendingStarts, failureMode: .stalls),

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import ClusterSimulator
 
 /// Every node is off for a day; then each instant of that day gets its verdict.
-@Suite struct `After a day that everybody slept through` {
+@Suite struct `After all nodes were suspended for a day` {
     private static let slept = Int64.hours(24)
 
     private struct Verdicts: Equatable {
@@ -150,7 +150,7 @@ import Vocabulary
         #expect(skips.allSatisfy { $0.reason == .paused } && skips.map(\.count).reduce(0, +) == 2)
     }
 
-    @Test func `a job with store_loss skip skips what nobody could claim`() {
+    @Test func `a job with store_loss skip skips what no node could claim`() {
         var spec = spec("30 * * * *", .latest)
         spec.storeLoss = .skip
         let world = world(spec)

@@ -40,7 +40,7 @@ import Testing
     ]
 
     @Test(.tags(.randomized), arguments: mistakes)
-    func `notice a mistake made on purpose`(_ mutant: Mutant, rule: String, seed: UInt64) throws {
+    func `detect an injected bug`(_ mutant: Mutant, rule: String, seed: UInt64) throws {
         let find = try #require(MutationGate.find(mutant, tryingFirst: seed))
         #expect(find.violation.invariant.hasPrefix(rule))
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterSimulator
 
 /// A sample of what `make sim-cluster` runs for hours.
-@Suite struct `Whole clusters under troubles that their seeds draw` {
+@Suite struct `Whole clusters under seeded random faults` {
     @Test(.tags(.randomized))
     func `start nothing twice, lose nothing and are on time, whatever happens`() {
         for seed in 500_001...500_010 as ClosedRange<UInt64> {
@@ -15,27 +15,27 @@ import Testing
     }
 
     @Test(.tags(.randomized))
-    func `do the same again under the same seed`() {
+    func `are deterministic for a given seed`() {
         let outcomes = [3, 4, 5].map { Scenario(seed: $0, hours: 1).run() }
         #expect(outcomes == [3, 4, 5].map { Scenario(seed: $0, hours: 1).run() })
         #expect(outcomes[0].trace != outcomes[1].trace)
     }
 
     @Test(.tags(.randomized), arguments: 1...3 as ClosedRange<UInt64>)
-    func `outlast failovers, and keep tasks apart when only some nodes lose the store`(seed: UInt64)
+    func `survive failovers, and prevent overlap when only some nodes lose the store`(seed: UInt64)
     {
         let scenario = Scenario(seed: seed, troubles: [.settings, .outages], hours: 1)
         #expect(scenario.run().violations.isEmpty, "\(scenario.command)")
     }
 
-    @Test func `in health write once a run`() {
+    @Test func `without faults write once per run`() {
         let outcome = Scenario(seed: 3, troubles: [], hours: 2).run()
         #expect(outcome.violations.isEmpty)
         #expect(outcome.starts > 100)
         #expect(Double(outcome.claims) <= 1.2 * Double(outcome.wonClaims))
     }
 
-    @Test func `tell a planted mistake with its seed, its story and how to see it again`() throws {
+    @Test func `report an injected bug with its seed, its trace and how to reproduce it`() throws {
         let find = try #require(MutationGate.find(.cursorNotCompared))
         let drawn = Scenario(seed: find.seed).troubles.filter {
             ![.blackout, .flows, .quickRetries].contains($0)
@@ -58,7 +58,7 @@ import Testing
 /// A sample of what `make sim-alerts` runs for a thousand hours.
 @Suite struct `Notifiers in whole clusters` {
     @Test(.tags(.randomized))
-    func `list exactly what is wrong, tell it once, and say truly when it is over`() {
+    func `list exactly the real problems, alert once, and report recovery correctly`() {
         var arrived = 0
         for seed in 600_001...600_004 as ClosedRange<UInt64> {
             let scenario = Scenario.withAlerts(seed: seed, hours: 1)
@@ -71,14 +71,14 @@ import Testing
     }
 
     @Test(.tags(.randomized))
-    func `do the same again under the same seed`() {
+    func `are deterministic for a given seed`() {
         let scenario = Scenario.withAlerts(seed: 7, hours: 1)
         #expect(scenario.run() == scenario.run())
     }
 }
 
 /// A sample of what `make sim-repairs` runs for a thousand hours.
-@Suite struct `A chain that somebody keeps repairing` {
+@Suite struct `A chain that is repaired repeatedly` {
     @Test(.tags(.randomized))
     func `runs each step after the last attempt before it, one instant at a time`() {
         for seed in 700_001...700_003 as ClosedRange<UInt64> {

@@ -29,7 +29,7 @@ import Testing
         #expect(SlowZone.lordHowe.offset(at: 1_775_314_800 / 60) == 630)
     }
 
-    @Test func `makes up for a skipped time, and passes it over for what follows the clock`() {
+    @Test func `runs a skipped time late, except for schedules that follow the clock`() {
         // In Berlin 02:00 to 03:00 is skipped on 2026-03-29; the gap ends at 01:00Z.
         let midnight: Int64 = 1_774_742_400
         #expect(due("30 2 * * *", "Europe/Berlin", midnight, hours: 12) == [midnight + 3_600])
@@ -41,7 +41,7 @@ import Testing
         )
     }
 
-    @Test func `takes a repeated time once, and twice for what follows the clock`() {
+    @Test func `runs a repeated time once, but twice for schedules that follow the clock`() {
         // In Berlin 02:00 to 03:00 comes twice on 2026-10-25; the first begins at 00:00Z.
         let midnight: Int64 = 1_792_886_400
         #expect(due("30 2 * * *", "Europe/Berlin", midnight, hours: 12) == [midnight + 1_800])
@@ -51,7 +51,7 @@ import Testing
         )
     }
 
-    @Test func `stands on a grid through 1970`() {
+    @Test func `aligns intervals to 1970`() {
         #expect(due("@every 7m", "UTC", 1_000, hours: 1).first == 1_260)
     }
 }

@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `was told which logs no node could hand over`() async throws {
+    func `reports which logs no node could provide`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try await cluster.output(of: "job add hello --shell date")
         let run = try await cluster.document(of: "job run hello --wait")["id"] as? String

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// A calendar's edit is law from the moment it is acknowledged, on every node.
-@Suite(.cleansUp, .serialized) struct `A job that goes by a calendar` {
+@Suite(.cleansUp, .serialized) struct `A job that uses a calendar` {
     @Test(.tags(.integration))
     func `stops once the calendar's edit has returned, and starts again after the next`()
         async throws

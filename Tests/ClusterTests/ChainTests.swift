@@ -9,7 +9,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `say what has failed, and what waits for whom`() async throws {
+    func `report what has failed, and which job waits for which`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try cluster.write(
             """

@@ -47,7 +47,7 @@ struct `A node that speaks other protocols` {
         try JSON.parse(Array(await cluster.ask(line, body).text.utf8))
     }
 
-    @Test func `takes, runs, shows and deletes the tasks of xcron`() async throws {
+    @Test func `accepts, runs, shows and deletes the tasks of xcron`() async throws {
         try await with("xcron") { cluster, key in
             let (app, base) = (Listener(), "/compat/xcron/\(key)/xcron")
             let server = try app.serve()
@@ -149,7 +149,7 @@ struct `A node that speaks other protocols` {
         }
     }
 
-    @Test func `makes runs of pings, and an incident of their absence`() async throws {
+    @Test func `turns pings into runs, and their absence into an incident`() async throws {
         try await with("ping") { cluster, key in
             #expect(try await cluster.ask("GET /ping/\(key)/backup") == (404, "not found"))
             #expect(try await cluster.ask("GET /ping/\(key)/backup?create=1") == (201, "Created"))
@@ -207,7 +207,9 @@ struct `A node that speaks other protocols` {
         }
     }
 
-    @Test func `calls an executor that was entered by hand, and has no beats`() async throws {
+    @Test func `calls an executor that was registered by hand and sends no heartbeats`()
+        async throws
+    {
         try await with("xxl-job") { cluster, key in
             let base = "POST /compat/xxl-job/\(key)"
             let executor = Listener()

@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `A client of the events` {
     @Test(.tags(.integration))
-    func `misses nothing and hears nothing twice when its master dies`() async throws {
+    func `misses no event and gets none twice when its master dies`() async throws {
         let cluster = try await TestCluster(nodes: 1, masters: 2)
         let listener = Listener(token: cluster.read("token"))
         let first = listener.follow(try #require(cluster.members["m1"]?.http))

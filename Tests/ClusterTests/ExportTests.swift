@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `makes the same tenant in another cluster, sealed secrets aside`() async throws {
+    func `recreates the tenant in another cluster, except for encrypted secrets`() async throws {
         let old = try await TestCluster(nodes: 1)
         let new = try await TestCluster(nodes: 1)
         // Any server will do that answers 200.

@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test(arguments: ClusterStore.allCases)
-    func `by a precondition goes by its own day after edits of jitter and schedule`(
+    func `by a precondition uses its own day after edits of jitter and schedule`(
         _ store: ClusterStore
     ) async throws {
         let cluster = try await TestCluster(nodes: 1, store: store)

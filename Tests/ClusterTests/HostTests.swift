@@ -104,7 +104,7 @@ struct `Hosts that are set up by init and join` {
         #expect(!answers.isEmpty && answers.count.isMultiple(of: 20), "each round has twenty")
     }
 
-    @Test func `forget the last node for good, with its run and its key`() async throws {
+    @Test func `remove the last node permanently, with its run and its key`() async throws {
         let hosts = try await TestHosts()
         try await hosts.join("b")
         try await hosts.join("c", as: "master")

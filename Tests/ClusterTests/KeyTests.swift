@@ -4,7 +4,7 @@ import Testing
 /// Changing the cluster's key on a real cluster, through the command line.
 @Suite(.cleansUp, .serialized) struct `Keys of a real cluster` {
     @Test(.tags(.integration))
-    func `change while it runs, and a node that was away comes back`() async throws {
+    func `are rotated while it runs, and a node that was down rejoins`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         try await eventually("all are well") {
             let status = try await cluster.rota("cluster", "status")

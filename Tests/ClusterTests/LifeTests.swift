@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `nothing starts after pause has returned, nor under an old text after edit`() async throws
+    func `nothing starts after pause returns, or with the old definition after edit`() async throws
     {
         let cluster = try await TestCluster(nodes: 3, masters: 2)
         let log = cluster.path("starts")
@@ -146,7 +146,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `wrong input gets a sentence and changes nothing`() async throws {
+    func `invalid input gets an explanation and changes nothing`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         #expect(
             try await cluster.rota("job", "add", "good", "--schedule", "@daily", "--shell", "true")

@@ -90,7 +90,7 @@ import Testing
         #expect(try await cluster.output(of: "why load").contains("may also have changed"))
     }
 
-    @Test func `are compared where a timer has gone well without a word`() async throws {
+    @Test func `are compared when a timer has succeeded without output`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try await cluster.output(
             of: "apply -f -",

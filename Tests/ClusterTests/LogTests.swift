@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `Logs through a master` {
     @Test(.tags(.integration))
-    func `are answered in part, by stream, searched, and with what the run says of itself`()
+    func `are served by range, by stream and by search, with progress and results`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 1)
@@ -172,7 +172,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `A log whose node is lost` {
     @Test(.tags(.integration))
-    func `is read from its neighbour, which says how far it has it`() async throws {
+    func `is read from its neighbour, which reports how much of it it has`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         let command = "seq 1 20000; echo last words >&2; sleep 300"
         #expect(try await cluster.rota("job", "add", "long", "--shell", command).code == 0)

@@ -5,7 +5,7 @@ import Testing
 /// A store that is taken back to a backup behind its members' backs.
 @Suite(.cleansUp, .serialized) struct `A restored store` {
     @Test(.tags(.integration))
-    func `starts nothing again, and after it is accepted everything new`() async throws {
+    func `repeats no run, and starts new ones once it is accepted`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         let command = "echo \"$ROTA_SCHEDULED_AT\" >> \(cluster.path("evidence"))"
         let added = try await cluster.rota(

@@ -9,7 +9,7 @@ import Testing
     static var tasks: Int { kills > 60 ? 200 : 12 }
 
     @Test(.tags(.integration))
-    func `go on, and every exit code is recorded once it starts again`() async throws {
+    func `continue, and every exit code is recorded once it restarts`() async throws {
         let cluster = try await TestCluster(nodes: 1, term: "10s", nodeOptions: ["--slots", "400"])
         let (starts, gate) = (cluster.path("starts"), cluster.path("gate"))
         let command = """
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `end before anybody may start them elsewhere, if it stays dead`() async throws {
+    func `end before another node may start them, if it stays dead`() async throws {
         let cluster = try await TestCluster(nodes: 2, term: "3s")
         let story = cluster.path("story")
         let command = """
@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `are lost and gone if what runs them is killed as well`() async throws {
+    func `are lost and terminated if their runner is killed as well`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let (story, daemon) = (cluster.path("story"), cluster.path("daemon"))
         // One leaves the session and the environment, and loses its parent.

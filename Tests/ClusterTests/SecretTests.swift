@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test(.tags(.integration), arguments: ClusterStore.allCases)
-    func `reaches its own tenant's tasks through a change of the key`(
+    func `reaches its own tenant's tasks across a key rotation`(
         store: ClusterStore
     ) async throws {
         let cluster = try await TestCluster(nodes: 1, store: store, old: [])
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `is in no answer, file or command line`() async throws {
+    func `appears in no response, file or command line`() async throws {
         let cluster = try await TestCluster(nodes: 1, old: [])
         // Any server will do that answers 200.
         let server = try #require(cluster.members["m1"]?.http)

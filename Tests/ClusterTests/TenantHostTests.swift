@@ -39,7 +39,8 @@ import Testing
             .compactMap { $0["node"] as? String }.sorted()
     }
 
-    @Test func `run where they are served, and wait with a reason where nobody does`() async throws
+    @Test func `run where they are served, and wait with a reason if no node serves them`()
+        async throws
     {
         let cluster = try await cluster(rules: ["serve shop", "serve bank"])
         let jobs = """
@@ -71,7 +72,7 @@ import Testing
         }
     }
 
-    @Test func `have their workers sent on by a node that does not serve them`() async throws {
+    @Test func `have their workers redirected by a node that does not serve them`() async throws {
         let cluster = try await cluster(rules: ["serve bank"])
         let made = try await cluster.output(of: "token create --role worker --app billing")
         let token = made.trimmingCharacters(in: .newlines)
@@ -104,7 +105,7 @@ import Testing
         #expect(try cluster.log(of: "n1").contains("tenants.untold"))
     }
 
-    @Test func `have a doctor who reads the rule`() async throws {
+    @Test func `are checked by rota doctor against the rule`() async throws {
         let cluster = try await cluster(rules: [""])
         for (rule, words) in [
             ("serve bank\ntenant bnak user nobody", "has lines for tenant bnak"),

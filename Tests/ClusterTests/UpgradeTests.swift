@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp, .serialized, .enabled(if: TestCluster.otherBuild != nil, "see make test-upgrade"))
-struct `A node that is updated in the middle of its work` {
+struct `A node that is upgraded while it runs tasks` {
     @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `loses no exit code, also while its master is still old`(
         _ store: ClusterStore
@@ -51,8 +51,9 @@ struct `A node that is updated in the middle of its work` {
     }
 
     @Test(.tags(.integration), arguments: ClusterStore.allCases)
-    func `shares a chain with a node and a master that are not`(_ store: ClusterStore) async throws
-    {
+    func `shares a chain with a node and a master that are not upgraded`(
+        _ store: ClusterStore
+    ) async throws {
         let cluster = try await TestCluster(nodes: 2, store: store, old: ["m1", "n1"])
         for (step, node) in ["n2", "n2", "n1", "n2", "n1"].enumerated() {
             let after = step == 0 ? "" : " --after step\(step - 1)"

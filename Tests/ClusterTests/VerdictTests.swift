@@ -197,7 +197,7 @@ import Testing
         Double(ProcessInfo.processInfo.environment["ROTA_SLEEP_SECONDS"] ?? "") ?? 20
 
     @Test(.tags(.integration))
-    func `are given to every instant that all nodes have slept through`() async throws {
+    func `are given to every scheduled time during which all nodes were suspended`() async throws {
         // One claim takes all that a job is owed: a node that takes it over halfway counts anew.
         let options = ["--catch-up-rate", "1000", "--slots", "256"]
         let cluster = try await TestCluster(nodes: 3, nodeOptions: options)

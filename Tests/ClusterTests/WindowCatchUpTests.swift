@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration)) struct `What a window takes out` {
+@Suite(.cleansUp, .tags(.integration)) struct `A run that a window suppresses` {
     /// Beside a node of an earlier release, windows are refused.
     @Test(.enabled(if: TestCluster.otherBuild == nil), arguments: ClusterStore.allCases)
     func `runs once afterwards, though no master is up`(_ store: ClusterStore) async throws {

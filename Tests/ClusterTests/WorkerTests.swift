@@ -175,7 +175,7 @@ import Testing
         #expect(try await cluster.items(of: "worker list").isEmpty)
     }
 
-    @Test func `have a token that does nothing else`() async throws {
+    @Test func `have a token that permits nothing else`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let token = try await connection(cluster).token.trimmingCharacters(in: .newlines)
         func poll(_ app: String, at member: String = "n1") async throws -> Int {

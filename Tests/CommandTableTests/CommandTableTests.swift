@@ -86,7 +86,7 @@ let garden = CommandTable(
         #expect(try invocation("water", "-fl", "6", "x").number("litres") == 6)
     }
 
-    @Test func `an option given twice is a fault unless it adds up, or an alias may have it`()
+    @Test func `a repeated option is an error unless it accumulates, or an alias may have it`()
         throws
     {
         let found = try invocation("water", "x", "-l1", "-s", "a", "--skip=b,c", "--skip=")
@@ -96,7 +96,7 @@ let garden = CommandTable(
         #expect(try invocation("water", "x", "-ff", "--force").flag("force"))
     }
 
-    @Test func `choices that add up may be divided by commas`() throws {
+    @Test func `accumulating choices may be separated by commas`() throws {
         #expect(
             try invocation("bed", "list", "--only", "old,dry", "--only=wet").texts("only") == [
                 "old", "dry", "wet",
@@ -129,7 +129,7 @@ let garden = CommandTable(
         #expect(try garden.parse(["water", "-fh"]) == .help(for: ["water"]))
     }
 
-    @Test func `each wrong command line gets a sentence`() throws {
+    @Test func `each invalid command line gets an explanation`() throws {
         let lines = [
             [], ["watre", "x"], ["xyz"], ["bed"], ["bed", "lst"], ["bed", "plan", "laod"],
             ["water"], ["water", "x", "--litre", "3"], ["water", "x", "--zzz"],
@@ -183,14 +183,14 @@ let garden = CommandTable(
 }
 
 @Suite struct NearestNameTests {
-    @Test func `a swap, a slip and a gap are each one edit`() {
+    @Test func `a transposition, a substitution and an omission are each one edit`() {
         #expect("jbo".editDistance(to: "job") == 1)
         #expect("jab".editDistance(to: "job") == 1)
         #expect("jb".editDistance(to: "job") == 1)
         #expect("".editDistance(to: "job") == 3)
     }
 
-    @Test func `a name is offered within two edits, and short ones only when most of it agrees`() {
+    @Test func `a name is suggested within two edits, a short one only if most of it matches`() {
         #expect("stauts".nearest(among: ["status", "stop"]) == "status")
         #expect("ls".nearest(among: ["list", "show"]) == "list")
         #expect("xy".nearest(among: ["ab", "rm"]) == nil)

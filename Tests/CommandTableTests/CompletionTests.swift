@@ -11,7 +11,7 @@ import Testing
         return candidates.map(\.word)
     }
 
-    @Test func `commands come by their beginning, hidden ones never`() {
+    @Test func `commands complete by prefix, but hidden ones never`() {
         #expect(words("") == ["water", "bed"])
         #expect(words("b") == ["bed"])
         #expect(words("bed", "") == ["list", "plan"])
@@ -19,7 +19,7 @@ import Testing
         #expect(words("_") == [])
     }
 
-    @Test func `names are asked of the program`() {
+    @Test func `names are requested from the program`() {
         #expect(words("water", "ro") == ["rose", "rocket"])
         #expect(words("water", "rose", "ros") == ["rose"])
         #expect(words("water", "--", "ros") == ["rose"])
@@ -54,7 +54,7 @@ import Testing
         )
     }
 
-    @Test func `the scripts are as reviewed`() throws {
+    @Test func `the scripts match their golden files`() throws {
         let scripts = Shell.allCases.map { garden.completionScript($0) }
         try expectGolden(scripts.joined(separator: "----\n"), named: "completion.txt")
     }

@@ -30,7 +30,7 @@ import Testing
         #expect(!page.contains("debug"))
     }
 
-    @Test func `shows signs as text`() {
+    @Test func `escapes special characters`() {
         #expect(page.contains(#"Sends \<one> parcel."#))
         #expect(page.contains(#"| `TO` | A name, or a\*b\|c |"#))
     }

@@ -42,7 +42,7 @@ import Testing
         #expect(!"\(error)".contains("secret"))
     }
 
-    @Test func `gives way to flags, and is blamed only for what it has set`() throws {
+    @Test func `is overridden by flags, and is blamed only for what it has set`() throws {
         var file = try read("store-file = f\nslots = 3\ntag = a=1\ntag = b\n")
         guard case .run(let given) = try table.parse(["--store", "s", "--slots", "5"]) else {
             throw CancellationError()

@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `A list of schedules` {
     @Test(arguments: [Duration.zero, .seconds(50)])
-    func `names each instant once, by the first that has it`(jitter: Duration) throws {
+    func `yields each instant once, from the first schedule that has it`(jitter: Duration) throws {
         let list = try Schedule(
             parsing: "*/20 * * * * | @every 15m",
             in: ZoneCatalog(release: "") { _ in nil },

@@ -39,7 +39,7 @@ import Vocabulary
         return forward
     }
 
-    @Test func `a blackout's first second is closed and its end is open`() throws {
+    @Test func `a blackout includes its first second and excludes its end`() throws {
         let hourly = try schedule(
             "0 * * * *",
             zone: "UTC",
@@ -57,7 +57,7 @@ import Vocabulary
         #expect(hourly.fires(in: inside).isEmpty)
     }
 
-    @Test func `a blackout on the wall is as long as the night is`() throws {
+    @Test func `a blackout in wall-clock time follows the length of the night`() throws {
         // Six hours of real time, for clocks go back in them.
         let autumn = try schedule(
             "0 * * * *",
@@ -96,7 +96,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a blackout that a clock change swallows closes nothing`() throws {
+    @Test func `a blackout inside a skipped hour blocks nothing`() throws {
         let swallowed = "2024-03-10T02:00..2024-03-10T03:00"
         let hourly = try schedule("0 * * * *", zone: "America/New_York", without: swallowed)
         #expect(
@@ -111,7 +111,7 @@ import Vocabulary
         )
     }
 
-    @Test func `overlapping and adjoining blackouts close what they cover, once`() throws {
+    @Test func `overlapping and adjoining blackouts block what they cover, once`() throws {
         let hourly = try schedule(
             "0 * * * *",
             zone: "UTC",
@@ -126,7 +126,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a blackout closes what is due in it, jitter or not`() throws {
+    @Test func `a blackout blocks what is due in it, with or without jitter`() throws {
         // Due at 02:00 and 06:00, and 16.445 s later.
         let jittered = try schedule(
             "0 2,5,6 * * *",
@@ -141,7 +141,7 @@ import Vocabulary
         )
     }
 
-    @Test func `days to keep close no times`() throws {
+    @Test func `included days block no times`() throws {
         let only = try DayCalendar(
             weekdays: 0b111_1111,
             periods: [CalendarPeriod(parsing: "2026-01-01T00:00..2027-01-01T00:00")]
@@ -154,7 +154,7 @@ import Vocabulary
         #expect(try texts(daily, "2026-03-01T00:00:00Z", "2026-03-04T00:00:00Z").count == 3)
     }
 
-    @Test func `both times of a blackout hang on the same clock`() {
+    @Test func `both ends of a blackout use the same time zone`() {
         for text in [
             "2026-12-20T18:00..2027-01-03T06:00Z", "2026-12-20T18:00Z..2027-01-03T06:00",
             "1767225600..2026-01-03T06:00",

@@ -61,14 +61,14 @@ import Vocabulary
         #expect(shared.delayed(upTo: .seconds(86_400), seed: "a") == late)
     }
 
-    @Test func `says so in its words`() throws {
+    @Test func `mentions the bounds in its description`() throws {
         let schedule = try schedule("0 3 * * *", "2027-01-01", "2027-02-01")
         #expect(schedule.summary == "at 03:00 every day, from 2027-01-01, through 2027-02-01")
         #expect(schedule.explanation(at: .epoch, in: .chinese).sentence.hasSuffix("2027-02-01 止"))
     }
 
     @Test(arguments: ["", "2027-02-30", "1969-12-31", "2027-01-01T09:00", "tomorrow"])
-    func `takes nothing else for a day`(text: String) {
+    func `accepts only dates as days`(text: String) {
         #expect(ScheduleBounds.Bound(text) == nil)
     }
 }

@@ -66,7 +66,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is in goes before what is out, and both before weekdays`() throws {
+    @Test func `included days override excluded days, and both override weekdays`() throws {
         let calendar = try DayCalendar(
             weekdays: DayCalendar.workweek,
             included: [CalendarDays(parsing: "2026-02-14")],

@@ -178,7 +178,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         }
     }
 
-    @Test func `what no day is left for never fires`() throws {
+    @Test func `a schedule with no allowed day never fires`() throws {
         let monday = DayCalendar(weekdays: 0b10)
         let none = try schedule("0 9 * * TUE", CalendarRule(only: monday))
         #expect(none.neverFires)
@@ -258,7 +258,9 @@ func days(_ texts: String...) throws -> DayCalendar {
         #expect(once.previous(before: spring) == nil)
     }
 
-    @Test func `jitter is the seed's, less than its bound, and moves everything alike`() throws {
+    @Test func `jitter depends on the seed, is below its bound, and shifts all fires equally`()
+        throws
+    {
         // h("job-1", "jitter") = ff68391bb9b0fdfd.
         for (jitter, delay) in [
             (600_000, 16_445), (86_400_000, 5_416_445), (900_000_000, 5_416_445),

@@ -130,7 +130,7 @@ import Vocabulary
         #expect(schedule.firesBackwards(before: end, from: second) == forward.reversed())
     }
 
-    @Test func `seconds are kept when a gap is made up for`() throws {
+    @Test func `seconds are kept when a skipped time is run late`() throws {
         let schedule = try Schedule("15,45 30 2 * * *", zone: "America/New_York")
         let fires = try schedule.fires(
             after: instant("2024-03-10T06:00:00Z"),

@@ -260,7 +260,7 @@ import Vocabulary
     ]
 
     @Test(arguments: newYork + odd + others)
-    func `what is skipped or repeated fires as the policy says`(probe: Probe) throws {
+    func `skipped and repeated times fire as the policy says`(probe: Probe) throws {
         let zone = try #require(systemZones.rules(named: probe.zone))
         let range = try instant(probe.from)..<instant(probe.before)
         for (words, expected) in probe.fires {

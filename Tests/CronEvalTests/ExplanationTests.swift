@@ -26,7 +26,7 @@ import Vocabulary
         return try schedule.explanation(at: autumn.get())
     }
 
-    @Test func `a schedule in the hour of both changes is told of both`() throws {
+    @Test func `a schedule in the hour of both clock changes mentions both`() throws {
         let told = try explain("30 1,2 * * *")
         #expect(told.sentence == "at 01:30 and 02:30 every day, America/New_York")
         #expect(
@@ -39,7 +39,7 @@ import Vocabulary
         )
     }
 
-    @Test func `the policy for clock changes is told as it is`() throws {
+    @Test func `the policy for clock changes is described accurately`() throws {
         let skip = ClockChangePolicy(gap: .skip, overlap: .both)
         #expect(
             try explain("15 0,30 1,2 * * *", policy: skip).notes == [
@@ -60,12 +60,12 @@ import Vocabulary
     }
 
     @Test(arguments: ["*/5 * * * *", "30 12 * * *", "30 2 10 1 *", "@every 5m", "@hourly"])
-    func `a schedule that no change touches is told of none`(text: String) throws {
+    func `a schedule that no clock change affects mentions none`(text: String) throws {
         #expect(try explain(text).notes.isEmpty)
         #expect(try explain("30 2 * * *", zone: "Asia/Shanghai").notes.isEmpty)
     }
 
-    @Test func `an interval in certain hours is told what it loses`() throws {
+    @Test func `an interval limited to certain hours says which fires it loses`() throws {
         #expect(
             try explain("*/30 2 * * *").notes == [
                 "On 2027-03-14, clocks in America/New_York go forward from 02:00 to 03:00: "

@@ -52,7 +52,7 @@ import Vocabulary
         #expect(schedule.fires(after: fire).first == fire.advanced(by: .seconds(86_400)))
     }
 
-    @Test func `without end only what is asked for is found`() throws {
+    @Test func `an unbounded range computes only what is requested`() throws {
         let schedule = try Schedule("@every 100ms")
         let fires = schedule.fires(after: .epoch)
         #expect(fires.prefix(3).map(\.unixMilliseconds) == [100, 200, 300])

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite struct `The dials of H` {
+@Suite struct `The hashed terms of H` {
     private let zones = ZoneCatalog(load: { _ in nil })
     private let texts = [
         "H * * * *", "H H * * *", "H/15 * * * *", "H(0-29)/10 H(1-5) * * *", "H H H * *",
@@ -16,7 +16,7 @@ import Vocabulary
         return hash
     }
 
-    @Test func `set alike give the same schedule, and only then`() throws {
+    @Test func `give the same schedule if and only if their values are equal`() throws {
         for text in texts {
             let dials = try #require(try HashTerms(of: text))
             let count = try #require(dials.count)
@@ -35,7 +35,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are none without an H, and faults are the reader's`() throws {
+    @Test func `are empty without an H, and errors come from the parser`() throws {
         for text in ["0 3 * * THU", "@hourly", "@every 5m", "CRON_TZ=Asia/Tokyo 0 3 * MAR *"] {
             #expect(try HashTerms(of: text) == nil, "\(text)")
         }
@@ -43,13 +43,13 @@ import Vocabulary
         #expect(try HashTerms(of: "CRON_TZ=Asia/Tokyo H(0-9) 3 * * *")?.count == 10)
     }
 
-    @Test func `too many settings to count are said to be so`() throws {
+    @Test func `too many combinations to count are reported as such`() throws {
         let fields = (2...60).map { "H/\($0)" }.joined(separator: ",")
         let dials = try #require(try HashTerms(of: "\(fields) \(fields) * * *".prefixed))
         #expect(dials.count == nil)
     }
 
-    @Test func `a delay put on later is the jitter that it would have been read with`() throws {
+    @Test func `a delay that is applied later equals the jitter at parse time`() throws {
         let jitter = Duration.seconds(7_200)
         for text in texts + ["0 3 * * *", "@every 90s"] {
             for number in 0..<20 {

@@ -236,7 +236,7 @@ import Vocabulary
         BEGIN:VCALENDAR
         """
 
-    @Test func `every note says what was passed over and why`() throws {
+    @Test func `every note says what was ignored and why`() throws {
         let calendar = try ICalendar(parsing: ICalendarText.bytes(Self.passedOver))
         let latin = ICalendarText.event("DTSTART:20260101\nSUMMARY:Caf\u{1}").map {
             $0 == 1 ? 0xE9 : $0

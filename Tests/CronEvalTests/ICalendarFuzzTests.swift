@@ -19,7 +19,7 @@ import Vocabulary
     ]
     static let alphabet = Array("0123456789-+;:=,\"\\ \n\tABDEFMNORTUWY\u{0}\u{7F}é".utf8)
 
-    @Test func `a damaged file is read or refused, and what is read keeps the promises`() throws {
+    @Test func `a corrupt file is read or refused, and what is read keeps the invariants`() throws {
         var dice = SeededGenerator(seed: 12)
         var accepted = 0
         var recurring = 0

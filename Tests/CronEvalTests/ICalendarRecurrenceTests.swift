@@ -107,8 +107,7 @@ import Vocabulary
         #expect(rows.count(where: { !$0.hasPrefix(" ") }) == 36)
     }
 
-    @Test func `the standard's Friday the 13th does without its first day by an exception`() throws
-    {
+    @Test func `the standard's Friday the 13th excludes its first day by an exception`() throws {
         let days = try ICalendarText.days(
             """
             DTSTART;VALUE=DATE:19970902

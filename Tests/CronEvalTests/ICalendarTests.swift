@@ -131,7 +131,7 @@ import Vocabulary
         #expect(lists.events.first?.categories == ["a,b", "c", "d", "e"])
     }
 
-    @Test func `parameters may be quoted, and quotes may hold what separates`() throws {
+    @Test func `parameters may be quoted, and quotes may contain separators`() throws {
         for start in [
             "DTSTART;X=\"a:b;VALUE=DATE-TIME\";VALUE=DATE:20260101",
             "dtstart;Value=\"date\":20260101", "DTSTART;X=a=b;VALUE=DATE: 20260101 ",
@@ -145,7 +145,7 @@ import Vocabulary
         #expect(timed.timedEventCount == 1)
     }
 
-    @Test func `what other components say is not the event's`() throws {
+    @Test func `properties of other components do not affect the event`() throws {
         let calendar = try ICalendarText.calendar(
             """
             BEGIN:VTIMEZONE
@@ -249,7 +249,7 @@ import Vocabulary
         CivilDate(year: year, month: month, day: day)
     }
 
-    @Test func `an end with a time is the last day, but for midnight`() throws {
+    @Test func `an end with a time is the last day, except at midnight`() throws {
         for (end, days) in [
             ("20260510T040001Z", "2026-05 10"), ("20260510T235959", "2026-05 10"),
             ("20260512T120000", "2026-05 10-12"), ("20260512T000000", "2026-05 10-11"),
@@ -288,7 +288,7 @@ import Vocabulary
         }
     }
 
-    @Test func `UTF-16 is read by its mark`() throws {
+    @Test func `UTF-16 is detected by its byte order mark`() throws {
         let text = String(decoding: ICalendarText.event("DTSTART:20260510"), as: UTF8.self)
         let bytes = "\u{FEFF}\(text)".utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
         #expect(try ICalendar(parsing: bytes).events.count == 1)

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Intervals and single instants` {
-    @Test func `an interval stands on its anchor, not on who asks`() throws {
+    @Test func `an interval depends on its anchor, not on the query time`() throws {
         let anchor = Instant(unixMilliseconds: 1_234)
         let schedule = try Schedule(
             parsing: "@every 1m30s",
@@ -64,7 +64,7 @@ import Vocabulary
         ("Pacific/Apia", "@at 2011-12-30T12:00", "2011-12-30T10:00:00Z"),
     ]
 
-    @Test func `a single instant is the same from both sides`() throws {
+    @Test func `a single instant is the same forwards and backwards`() throws {
         for (zone, text, expected) in Self.moments {
             let schedule = try Schedule(text, zone: zone)
             let only = try instant(expected)

@@ -39,7 +39,7 @@ import Vocabulary
         return false
     }
 
-    @Test func `random fields mean the same both ways`() throws {
+    @Test func `random fields mean the same to both parsers`() throws {
         var dice = SeededGenerator(seed: 31)
         var accepted = 0
         for _ in 0..<3_000 {
@@ -50,7 +50,7 @@ import Vocabulary
         #expect(accepted == 3_000)
     }
 
-    @Test func `what is nearly plain is accepted or refused alike`() throws {
+    @Test func `nearly plain text is accepted or refused alike by both parsers`() throws {
         var dice = SeededGenerator(seed: 32)
         let alphabet = Array("0123456789*/-,  \t\0MONJAN7")
         // Up to eight bytes, nine, up to sixteen and more go different ways.
@@ -83,7 +83,7 @@ import Vocabulary
             "0,15,30,45 8-18 1-15,28 JAN,apr 1-5", "10-50/10 10-20/10 10-30/10 10-12/2 SAT",
             " 0  0\t*\t *   *", "00 00 01 01 00", "\t*\t*\t*\t*\t*",
         ]
-    ) func `what is plain is read quickly`(text: String) throws {
+    ) func `plain text takes the fast path`(text: String) throws {
         #expect(PlainReader.read(text) != nil)
         #expect(try check(text))
     }
@@ -95,7 +95,7 @@ import Vocabulary
             "0 0 *\0* *", "0\00 * * *", "@daily", "0 0 0 1 1 *", "0 0 * * MO", "0 0 * * MOND",
             "1-2-3 * * * *", "1,,2 * * * *", "1/ * * * *", "* * * * 1-", "CRON_TZ=UTC * * * * *",
         ]
-    ) func `whatever else is left to the thorough reader`(text: String) {
+    ) func `all other text is left to the full parser`(text: String) {
         #expect(PlainReader.read(text) == nil)
     }
 
@@ -103,7 +103,7 @@ import Vocabulary
         #expect(MemoryLayout<Schedule>.size <= 104)
     }
 
-    @Test func `a star counts as one behind blanks and before tabs`() throws {
+    @Test func `a star is recognised after blanks and before tabs`() throws {
         for text in ["0  */2 * * *", "*\t0 1 * 1", "0 0  *\t*  1", "0 0 */2\t*\t*/3"] {
             #expect(try check(text))
         }

@@ -52,7 +52,7 @@ import Testing
         #expect(tally.answers[.forward] ?? 0 > 20)
     }
 
-    @Test func `next and previous are one set seen from two sides`() throws {
+    @Test func `next and previous enumerate the same set`() throws {
         let tally = try prove(.laws)
         #expect(tally.answers[.law] ?? 0 > 10_000)
     }

@@ -54,8 +54,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         return most
     }
 
-    @Test func `a leap day that a calendar allows once in a lifetime takes a few questions`() throws
-    {
+    @Test func `a leap day that a calendar rarely allows takes few lookups`() throws {
         let sparse = DayCalendar(
             weekdays: 0b1,
             included: [try CalendarDays(parsing: "2196-02-29")],
@@ -71,14 +70,14 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         }
     }
 
-    @Test func `dense schedules take no more than sparse ones`() throws {
+    @Test func `dense schedules take no more steps than sparse ones`() throws {
         for text in ["* * * * *", "* * * * * *", "30 2 * * *", "30 1 * * *"] {
             let most = try mostQuestions(text, zone: "America/New_York", allowed: nil)
             #expect(most <= 4, "\(text)")
         }
     }
 
-    @Test func `counting asks by changes of the clock, not by fires`() throws {
+    @Test func `counting takes steps per clock change, not per fire`() throws {
         let schedule = try Schedule("* * * * * *", zone: "America/New_York")
         guard case .fields(let pattern) = schedule.timing else {
             Issue.record("read as \(schedule.timing)")

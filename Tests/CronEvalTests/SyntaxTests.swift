@@ -205,7 +205,7 @@ import Vocabulary
         #expect(try schedule.previous(before: instant("2104-02-29T00:00:00Z")) == last)
     }
 
-    @Test func `fires end with 2199 on the wall and begin with the epoch`() throws {
+    @Test func `fires end with 2199 in local time and begin with the epoch`() throws {
         let schedule = try Schedule("0 * * * *", zone: "America/New_York")
         let far = Instant(unixMilliseconds: .max)
         let last = try #require(schedule.previous(before: far))

@@ -43,7 +43,7 @@ import Vocabulary
         "TZ=posixrules 0 0 * * *", "TZ=localtime 0 0 * * *", "TZ=Factory 0 0 * * *",
     ]
 
-    @Test func `every fault is named with its place, its value, and the remedy`() throws {
+    @Test func `every error gives its position, its value, and the remedy`() throws {
         var report = ""
         var codes: Set<ScheduleError.Code> = []
         for text in Self.faulty + [String(repeating: "1", count: 1_025)] {

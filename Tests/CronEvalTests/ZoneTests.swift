@@ -83,7 +83,7 @@ import Vocabulary
         ("MST7", "2100-07-01T00:00:00Z", -25_200),
     ]
 
-    @Test func `the footer rules the far future`() throws {
+    @Test func `the footer governs the far future`() throws {
         for (footer, time, offset) in Self.footers {
             let zone = try TimeZoneRules(tzif: TZifText(footer: footer).bytes)
             #expect(try zone.offsetInSeconds(at: instant(time)) == offset, "\(footer) \(time)")
@@ -106,7 +106,7 @@ import Vocabulary
         #expect(zone.firstChange(after: Instant(unixSeconds: 1_000)) == nil)
     }
 
-    @Test func `a change at the Big Bang is where everything begins`() throws {
+    @Test func `a transition at the Big Bang time sets the initial offset`() throws {
         let file = TZifText(changes: [(-1 << 59, 7_200), (1_000, 3_600)])
         let zone = try TimeZoneRules(tzif: file.bytes)
         let past = Instant(unixMilliseconds: .min)

@@ -49,7 +49,7 @@ import Testing
 
     /// An explanation that covered everything would cover these, too.
     @Test(arguments: Mistake.allCases)
-    func `take our side no longer if we are wrong`(mistake: Mistake) throws {
+    func `disagree with us if we are wrong`(mistake: Mistake) throws {
         let plain = PlainJudge(zones: zones)
         let cases = Array(
             recording.cases.filter { mistake.couldMatter(to: $0.question.text) }.prefix(200)

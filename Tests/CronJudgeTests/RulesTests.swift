@@ -26,7 +26,7 @@ import Testing
         )
     }
 
-    @Test func `say nothing of equal answers`() {
+    @Test func `report nothing for equal answers`() {
         #expect(verdict(.robfig, "0 3 * * *") == .agreed)
         #expect(verdict(.robfig, "0 3 * *") == .agreed)
     }
@@ -82,7 +82,7 @@ import Testing
         }
     }
 
-    @Test func `do not excuse a judge that stops where it knows its way`() {
+    @Test func `do not excuse a judge that stops within its supported range`() {
         #expect(
             verdict(.robfig, "0 3 * * *", theirs: .fires([], .hang))
                 == .unexplained("hang without a trap")

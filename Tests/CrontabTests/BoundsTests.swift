@@ -4,7 +4,7 @@ import Platform
 import Testing
 import Vocabulary
 
-@Suite struct `A crontab from a stranger` {
+@Suite struct `An untrusted crontab` {
     private let long = String(repeating: "x", count: 4_000)
 
     private func lines(_ count: Int) -> String {

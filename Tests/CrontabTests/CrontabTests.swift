@@ -150,7 +150,7 @@ import Vocabulary
         ("30 8 * * * /opt/bak > $(date +%F).log", .user),
     ]
 
-    @Test func `lines of other crons are taken where they are plain, and else refused`() throws {
+    @Test func `lines of other crons are accepted if they are plain, and else refused`() throws {
         var text = ""
         for (line, layout) in Self.others {
             let plan = try plan(line, layout: layout)
@@ -160,7 +160,8 @@ import Vocabulary
         try expectGolden(text, named: "crontab-others.txt")
     }
 
-    @Test func `variables have the meaning that cron gives them, and odd ones are told`() throws {
+    @Test func `variables have the meaning that cron gives them, and odd ones are reported`() throws
+    {
         let addresses = (1...14).map { "person.number\($0)@example.com" }.joined(separator: ",")
         let text = """
             PATH=$PATH:/opt/bin
@@ -208,7 +209,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a damaged line is refused by itself, and a mark is no part of the first`() throws {
+    @Test func `a corrupt line is refused alone, and a byte order mark is ignored`() throws {
         let bytes =
             Array("\u{FEFF}MAILTO=ops\r\n0 1 * * * /opt/M".utf8) + [0xFC] + Array("ller\r\n".utf8)
         let more = Array("0 2 * * * /opt/a\r\n\u{FEFF}0 3 * * * /opt/b\r\n".utf8)
@@ -227,7 +228,7 @@ import Vocabulary
         #expect(read.lines.first?.text == "0 4 * * * /opt/ü")
     }
 
-    @Test func `costs grow with the crontab and no faster`() throws {
+    @Test func `cost grows linearly with the crontab`() throws {
         let many = (0..<2_000).map { "0 1 * * * /opt/report.sh shop\($0)" }.joined(separator: "\n")
         let names = Set(try plan(many).manifests.compactMap { $0["name"]?.string })
         #expect(names.count == 2_000 && names.contains("opt-report-shop1999"))

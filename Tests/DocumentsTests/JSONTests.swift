@@ -37,7 +37,7 @@ import Vocabulary
         )
     }
 
-    @Test(.tags(.randomized)) func `comes back as it was written`() throws {
+    @Test(.tags(.randomized)) func `round-trips`() throws {
         for seed in UInt64(0)..<500 {
             var random = SeededGenerator(seed: seed)
             let value = Value.random(depth: 4, using: &random)
@@ -84,7 +84,7 @@ import Vocabulary
         }
     }
 
-    @Test(.tags(.randomized)) func `is never the end of the process, whatever the bytes`() {
+    @Test(.tags(.randomized)) func `never crashes the process, whatever the bytes`() {
         let original = Array(#"{"a":[1,-2.5e3,"x\u00e9\n\ud83d\ude00",{"b":null}],"é":true}"#.utf8)
         var accepted = 0
         for seed in UInt64(0)..<20_000 {

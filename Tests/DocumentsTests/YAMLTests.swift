@@ -103,7 +103,7 @@ import Vocabulary
         )
     }
 
-    @Test(.tags(.randomized)) func `comes back as it was written`() throws {
+    @Test(.tags(.randomized)) func `round-trips through the writer`() throws {
         for seed in UInt64(0)..<2_000 {
             var random = SeededGenerator(seed: seed)
             let value = Value.random(depth: 4, using: &random)
@@ -155,7 +155,7 @@ import Vocabulary
         #expect(try YAML.parse(Array("a: x\(mark)y".utf8)) == [["a": .string("x\(mark)y")]])
     }
 
-    @Test func `a blank that is none is named before anything else`() {
+    @Test func `a character that only looks like a space is reported first`() {
         for text in ["kind: job\nname:\u{A0}a\n", "a: 1\nspec:\n \u{3000}b: 1\n  c: 2\n"] {
             let error = #expect(throws: DocumentError.self) { try YAML.parse(Array(text.utf8)) }
             #expect(error?.description.contains("U+") == true, "\(error.map { "\($0)" } ?? "")")

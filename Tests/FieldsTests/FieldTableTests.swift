@@ -84,7 +84,7 @@ private struct Car: Document, Equatable {
         #expect(car.encoded == ["name": "a", "paint": "blue", "cylinders": 6, "price": 9])
     }
 
-    @Test func `tells all faults at once: unknown names, and then field by field`() {
+    @Test func `reports all errors at once: unknown names, then field by field`() {
         let value: Value = [
             "cylinders": 1, "warm_up": "5s", "drivers": ["a", "a"], "paint": "pink", "sets": 1,
             "a/b": 1, "rent": 1,
@@ -102,7 +102,7 @@ private struct Car: Document, Equatable {
         )
     }
 
-    @Test func `wants exactly one of its alternatives, and reads none of two`() {
+    @Test func `requires exactly one of its alternatives, and reads neither of two`() {
         #expect(faults(of: ["name": "a"]) == ["#/car it is not on offer"])
         #expect(
             faults(of: ["name": "a", "price": 0, "rent": 0]) == [
@@ -112,13 +112,13 @@ private struct Car: Document, Equatable {
         )
     }
 
-    @Test func `holds a field to what those before it allow`() {
+    @Test func `validates a field against the fields before it`() {
         let car: Value = ["name": "a", "rent": 1, "passengers": 3]
         #expect(faults(of: car) == ["#/car/passengers this is 3; write a whole number from 0 to 2"])
         #expect(faults(of: car.with(["seats": 3])).isEmpty)
     }
 
-    @Test func `gives no document that lacks what it cannot do without`() {
+    @Test func `gives no document that lacks a required field`() {
         func read(_ value: Value) -> Car? {
             Car.format.read(value, DocumentLocation("#", in: DecodingContext()))
         }
@@ -128,7 +128,7 @@ private struct Car: Document, Equatable {
         #expect(read(["name": "a"]) == nil)
     }
 
-    @Test func `stops looking after more faults than a refusal tells`() {
+    @Test func `stops after more errors than a refusal reports`() {
         let names = (0..<1_000).map { ("x\($0)", Value.integer(1)) }
         let reading = DecodingContext()
         _ = Car.format.read(
@@ -138,7 +138,7 @@ private struct Car: Document, Equatable {
         #expect(reading.errors.count == Problem.errorLimit + 1)
     }
 
-    @Test func `takes from another release what is beyond today's bounds`() {
+    @Test func `accepts from another release what is beyond today's bounds`() {
         let stored: Value = [
             "name": "longer than eight", "seats": 50, "drivers": ["a", "b", "c"], "wings": 2,
             "paint": "gold", "cylinders": "six",
@@ -156,7 +156,7 @@ private struct Car: Document, Equatable {
         #expect(Engine.name(of: \.warmUp) == "warm_up")
     }
 
-    @Test func `can do without some fields, and demand others`() {
+    @Test func `has optional and required fields`() {
         let table = Engine.table.without([\.warmUp]).requiring([\.cylinders])
         let reading = DecodingContext()
         _ = table.format.read(["warm_up": "5s"], DocumentLocation("#", in: reading))

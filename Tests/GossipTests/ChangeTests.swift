@@ -32,7 +32,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `are a prefix of the store's everywhere, and equal after the storm`() {
+    func `are always a prefix of the store's history, and converge after the faults`() {
         for seed in 1...24 as ClosedRange<UInt64> {
             let cluster = Simulator(7, seed: seed)
             cluster.startAll()
@@ -86,7 +86,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `of a store that went back replace what it has lost`() {
+    @Test func `of a store that was rolled back replace the lost ones`() {
         let cluster = Simulator(5, seed: 6)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -111,7 +111,7 @@ import Vocabulary
         )
     }
 
-    @Test func `that another way brought in are announced to the others`() {
+    @Test func `that arrived by another path are announced to the other members`() {
         let cluster = Simulator(5, seed: 7)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -123,7 +123,7 @@ import Vocabulary
         #expect(cluster.areListsEqual)
     }
 
-    @Test func `are never handed on twice, though a report of an install comes late`() {
+    @Test func `are never delivered twice, even if an install is reported late`() {
         let cluster = Simulator(3, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -185,7 +185,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `that no member has are asked of the store once two seconds have brought nothing`() {
+    @Test func `that no member has are fetched from the store after two seconds`() {
         let cluster = Simulator(4, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -202,7 +202,7 @@ import Vocabulary
         #expect(cluster.nodes[1...].allSatisfy { $0.storeAsked == 1 })
     }
 
-    @Test func `that are on their way from members are not asked of the store`() {
+    @Test func `that are in flight from members are not fetched from the store`() {
         let cluster = Simulator(6, seed: 10)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -215,7 +215,7 @@ import Vocabulary
         #expect(cluster.nodes.allSatisfy { $0.storeAsked == 0 })
     }
 
-    @Test func `that were refused are taken from no member again, but from the store`() {
+    @Test func `that were refused are fetched from the store, never again from a member`() {
         let cluster = Simulator(5, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -288,7 +288,7 @@ import Vocabulary
     )
 
     @Test(.tags(.randomized))
-    func `that kill arrive once, whatever is lost or doubled`() {
+    func `that kill are delivered once, despite loss and duplication`() {
         for seed in 1...20 as ClosedRange<UInt64> {
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
@@ -315,7 +315,7 @@ import Vocabulary
         #expect(cluster.nodes[0].notes == [.killUnacknowledged(order.run, by: NodeName("n2"))])
     }
 
-    @Test func `that settle go to everybody once`() {
+    @Test func `that settle a shard reach every member once`() {
         let cluster = Simulator(5, seed: 2)
         cluster.startAll()
         cluster.run(for: .seconds(2))

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Messages` {
-    @Test func `are read as they were written`() throws {
+    @Test func `round-trip through the codec`() throws {
         for frames in [Samples.frames, Array(Samples.frames.reversed())] {
             #expect(try PacketCodec.decode(PacketCodec.encode(frames)) == frames)
         }
@@ -27,7 +27,7 @@ import Vocabulary
         #expect(error?.kind == .unknownFrame(0x80))
     }
 
-    @Test func `of another wire version are refused with a sentence`() {
+    @Test func `of another wire version are refused with an explanation`() {
         let error = #expect(throws: UnreadableValue.self) {
             try PacketCodec.decode([9, 1, 0])
         }
@@ -59,7 +59,7 @@ import Vocabulary
         #expect(new.count > old.count && new.dropFirst(3).starts(with: old.dropFirst(3)))
     }
 
-    @Test func `with one unreadable member bring all the others`() throws {
+    @Test func `with one unreadable member still deliver the others`() throws {
         let sheet = RosterSnapshot(
             sender: Samples.sender,
             statements: [Samples.statement, Samples.statement]
@@ -73,7 +73,7 @@ import Vocabulary
         #expect(try StreamCodec.decodeRequest(bytes) == .pushPull(read))
     }
 
-    @Test func `claiming absurd lengths are refused before anything is made`() {
+    @Test func `with absurd lengths are refused before any allocation`() {
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01]
         for head in [[1, 0x20], [1, 0x30, 4, 1], [1, 2], [1, 4]] as [[UInt8]] {
             #expect(throws: UnreadableValue.self) { try PacketCodec.decode(head + huge) }
@@ -83,7 +83,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `of any bytes at all are read or refused, never more`() {
+    func `of arbitrary bytes are decoded or refused, and never trap`() {
         var chance = SeededGenerator(seed: 2_026)
         let real =
             [PacketCodec.encode(Samples.frames)] + Samples.requests.map(StreamCodec.encode)
@@ -120,8 +120,8 @@ import Vocabulary
     }
 }
 
-@Suite struct `A machine` {
-    @Test func `still has something later to say after the last incarnation there is`() {
+@Suite struct `A gossip state machine` {
+    @Test func `can still supersede its state after the maximum incarnation`() {
         let cluster = Simulator(2, seed: 1)
         cluster.startAll()
         cluster.run(for: .seconds(1))

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What has gone wrong in other gossip systems; each test names its class.
-@Suite struct `Failures known from the field` {
+@Suite struct `Failures seen in other gossip systems` {
     private let stranger = PeerAddress("10.9.9.9:7946")
 
     private func joined(_ count: Int, seed: UInt64) -> Simulator {
@@ -31,7 +31,7 @@ import Vocabulary
     }
 
     /// Class: a mass restart leaves members for ever dead in each other's eyes.
-    @Test func `a restart of all at once, half of them unnoticed, leaves nobody dead`() {
+    @Test func `a simultaneous restart of all members, half undetected, leaves none failed`() {
         let cluster = joined(30, seed: 1)
         for index in 0..<30 { cluster.crash(index) }
         cluster.run(for: .seconds(2))
@@ -40,7 +40,7 @@ import Vocabulary
     }
 
     /// Class: an isolated node never returns, since nobody dials the forgotten.
-    @Test func `a member forgotten after three days is still dialled, and taken back`() {
+    @Test func `a member forgotten after three days is still dialled, and rejoins`() {
         var tuning = GossipTuning()
         tuning.failedRetention = .seconds(90)
         let cluster = Simulator(3, seed: 2, seeds: 1, tuning: tuning)
@@ -54,7 +54,7 @@ import Vocabulary
     }
 
     /// Class: nobody dials those that left, though they are back where nobody heard of it.
-    @Test func `those that left are found again where nobody heard of their return`() {
+    @Test func `members that left are rediscovered after an unnoticed return`() {
         let cluster = joined(5, seed: 3)
         for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
         cluster.run(for: .seconds(3))
@@ -67,7 +67,7 @@ import Vocabulary
     }
 
     /// Class: a half-dead node that can speak and not be spoken to poisons all others.
-    @Test func `a newcomer that cannot be reached is never passed on, and is complained about`() {
+    @Test func `an unreachable new member is reported, and never gossiped`() {
         let cluster = Simulator(6, seed: 4, seeds: 2)
         for index in 0..<5 { cluster.start(index) }
         cluster.run(for: .seconds(5))
@@ -106,7 +106,7 @@ import Vocabulary
     }
 
     /// Class: an advertised address that only its owner can use, behind NAT or in a container.
-    @Test func `a newcomer at a wrong address is told of as unreachable and not as a member`() {
+    @Test func `a new member at a wrong address is reported as unreachable, not as a member`() {
         let cluster = joined(3, seed: 5)
         let lost = claim("n9", at: "172.17.0.2:7946", .alive, by: "n9")
         cluster.sendEvent(.packet([lost], from: stranger), on: 0)
@@ -121,7 +121,7 @@ import Vocabulary
     }
 
     /// Class: rebroadcast storms and queues without bound.
-    @Test func `ten thousand claims about five members leave at most a place for each`() {
+    @Test func `ten thousand updates about five members queue at most one entry each`() {
         let cluster = joined(5, seed: 6)
         var chance = SeededGenerator(seed: 6)
         for round in 0..<10_000 {
@@ -139,7 +139,7 @@ import Vocabulary
     }
 
     /// Class: what is left is never forgotten, until newcomers cannot take the state in.
-    @Test func `of thousands that left only so many are remembered, and sent to no member`() {
+    @Test func `a bounded number of departed members is remembered, and sent to no member`() {
         let cluster = joined(3, seed: 7)
         for index in 0..<5_000 {
             let frame = claim("gone-\(index)", at: "10.8.0.\(index):1", .left)
@@ -152,7 +152,7 @@ import Vocabulary
     }
 
     /// Class: a message longer than a packet waits for ever, or is sent and never arrives.
-    @Test func `what is too long for a packet is not queued, and reaches all by comparing`() {
+    @Test func `an update too long for a packet is not queued, and spreads by state sync`() {
         let cluster = joined(3, seed: 8)
         let tags = Dictionary(
             uniqueKeysWithValues: (0..<4).map {
@@ -169,7 +169,7 @@ import Vocabulary
     }
 
     /// Class: an outdated copy brings back what was deleted.
-    @Test func `a member that left is not brought back by who still believes it alive`() {
+    @Test func `a member that left is not revived by a peer with stale state`() {
         let cluster = joined(4, seed: 9)
         guard let old = cluster.member(3, seenBy: 0) else { return #expect(Bool(false)) }
         cluster.sendEvent(.leave, on: 3)
@@ -183,7 +183,7 @@ import Vocabulary
     }
 
     /// Class: heartbeats measured with a clock that people and machines set.
-    @Test func `jumps of wall clocks, hours either way, make nobody suspect`() {
+    @Test func `wall clock jumps of hours in either direction cause no suspicion`() {
         let cluster = joined(5, seed: 10)
         for round in 0..<20 {
             cluster.nodes[round % 5].clockOffset = .seconds(round % 2 == 0 ? 7_200 : -7_200)
@@ -196,7 +196,7 @@ import Vocabulary
     }
 
     /// Class: a cloned machine makes its name flap for ever.
-    @Test func `two processes of one name end in one of them, in peace`() {
+    @Test func `of two processes with one name, one remains without flapping`() {
         for epoch in [999, 1_000, 1_001] as [UInt64] {
             let cluster = joined(4, seed: 11)
             cluster.add(NodeName("n1"), at: PeerAddress("10.0.2.1:7946"), bootEpoch: epoch)
@@ -216,7 +216,7 @@ import Vocabulary
     }
 
     /// Class: a node that moves is refused, or its old address is dialled for ever.
-    @Test func `a member that comes back elsewhere is found there`() {
+    @Test func `a member that returns at a new address is found there`() {
         let cluster = joined(5, seed: 12)
         let address = PeerAddress("10.7.0.1:7946")
         cluster.restart(3, keepsList: true, at: address)
@@ -227,7 +227,7 @@ import Vocabulary
     }
 
     /// Class: heavy loss ends in everybody accusing everybody.
-    @Test func `a fifth of all packets lost makes few suspects and no dead`() {
+    @Test func `20 per cent packet loss causes few suspicions and no failures`() {
         let cluster = joined(30, seed: 13)
         cluster.conditions.loss = 0.2
         cluster.run(for: .seconds(60))
@@ -236,7 +236,7 @@ import Vocabulary
     }
 
     /// Class: a process that hangs is never found out, since its host still answers.
-    @Test func `a process that is stopped for good is found out within fifteen seconds`() {
+    @Test func `a permanently stopped process is detected within fifteen seconds`() {
         let cluster = joined(10, seed: 15)
         cluster.freeze(4, for: .seconds(600))
         let took = cluster.run(
@@ -251,7 +251,7 @@ import Vocabulary
     }
 
     /// Class: those who cannot hear accuse those who can.
-    @Test func `the word of one that doubts itself makes no suspect`() {
+    @Test func `an accusation by a member that is itself unhealthy causes no suspicion`() {
         let cluster = joined(5, seed: 14)
         guard let accuser = cluster.member(1, seenBy: 0) else { return #expect(Bool(false)) }
         func accuse(_ burden: UInt8) -> MemberState? {

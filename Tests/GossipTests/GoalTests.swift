@@ -16,7 +16,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `started at once all know each other within two seconds`() {
+    func `started at once discover each other within two seconds`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = Simulator(50, seed: seed, seeds: 3)
             cluster.startAll()
@@ -26,7 +26,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `all know of a crash within six and a half seconds`() {
+    func `all detect a crash within six and a half seconds`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = joined(seed)
             cluster.crash(17)
@@ -44,7 +44,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `call nobody failed while eight of them run a third of the time`() {
+    func `declare no member failed while eight of them run a third of the time`() {
         for seed in 1...3 as ClosedRange<UInt64> {
             let cluster = joined(seed)
             for _ in 0..<20 {
@@ -60,7 +60,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `in two halves agree again within five seconds of their meeting`() {
+    func `split in half converge within five seconds after the partition heals`() {
         // Whenever that is: who started together must not look for the others at the same time.
         for (place, seconds) in [120, 21, 23, 25, 27, 29].enumerated() {
             let cluster = joined(UInt64(place + 1))
@@ -73,7 +73,7 @@ import Vocabulary
         }
     }
 
-    @Test func `cost each four packets and less than 500 bytes a second while nothing happens`() {
+    @Test func `each send four packets and under 500 bytes a second when idle`() {
         let cluster = joined(1)
         cluster.run(for: .seconds(10))
         let (packets, bytes) = (cluster.packets, cluster.bytes)

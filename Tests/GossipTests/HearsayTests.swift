@@ -18,7 +18,7 @@ import Vocabulary
         _ = roster.merge(statement, at: MonotonicInstant(sinceBoot: .seconds(1)))
     }
 
-    @Test mutating func `each life of a member is hearsay until its first sign`() {
+    @Test mutating func `each restart of a member is unconfirmed until it sends its own status`() {
         for life: UInt64 in 1...2 {
             sendEvent(life: life, incarnation: 0)
             sendEvent(life: life, incarnation: 1)

@@ -16,7 +16,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `agrees again after loss, doubling and disorder, and loses no healthy member for good`() {
+    func `converges after loss, duplication and reordering, and keeps healthy members`() {
         for seed in 1...24 as ClosedRange<UInt64> {
             let cluster = Simulator(8, seed: seed)
             cluster.startAll()
@@ -45,7 +45,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `holds nobody to have failed at five per cent loss`() {
+    func `declares no member failed at five per cent loss`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = Simulator(10, seed: seed)
             cluster.startAll()
@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `finds a crashed member out within eight seconds, everywhere`() {
+    @Test func `detects a crashed member on all nodes within eight seconds`() {
         for seed in 1...5 as ClosedRange<UInt64> {
             let cluster = Simulator(7, seed: seed)
             cluster.startAll()
@@ -71,7 +71,7 @@ import Vocabulary
         }
     }
 
-    @Test func `takes a restarted member back though all hold it to have failed`() {
+    @Test func `readmits a restarted member that all consider failed`() {
         let cluster = Simulator(6, seed: 5)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -83,7 +83,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `takes a member back whose clock went backwards and whose epoch was lost`() {
+    @Test func `readmits a member whose clock went backwards and whose epoch was lost`() {
         let cluster = Simulator(4, seed: 6)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -125,7 +125,7 @@ import Vocabulary
 
     /// Those that started together must not call on the others together, every ten seconds.
     @Test(.tags(.randomized))
-    func `in two halves of two agrees again soon, whenever they meet`() {
+    func `split two and two converges soon, whenever the partition heals`() {
         for seed in 1...8 as ClosedRange<UInt64> {
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
@@ -139,7 +139,7 @@ import Vocabulary
         }
     }
 
-    @Test func `takes an isolated member back that was alone for an hour`() {
+    @Test func `readmits a member that was isolated for an hour`() {
         let cluster = Simulator(5, seed: 8)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -150,7 +150,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `finds a seed that is up only long after its cluster, and knows nobody itself`() {
+    @Test func `finds a seed that starts long after the cluster and knows no peers`() {
         let cluster = Simulator(4, seed: 16)
         let seed = cluster.nodes[3].address
         for index in 0..<3 {
@@ -169,7 +169,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `forgives a frozen member, and is not accused by it when it thaws`() {
+    @Test func `readmits a frozen member, which accuses no peer when it resumes`() {
         let cluster = Simulator(6, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -181,7 +181,7 @@ import Vocabulary
         #expect(cluster.falseFailures == 0)
     }
 
-    @Test func `shows a silent ephemeral node as having left, and takes it back`() {
+    @Test func `shows a silent ephemeral node as having left, and readmits it`() {
         let cluster = Simulator(5, seed: 4)
         cluster.startAll()
         cluster.sendEvent(.tags(Member.Transience.ephemeral.tags), on: 3)
@@ -197,7 +197,7 @@ import Vocabulary
         #expect(cluster.nodes[0].machine.members.allSatisfy { $0.state == .alive })
     }
 
-    @Test func `suspects nobody whom others can reach`() {
+    @Test func `does not suspect a member that other peers can reach`() {
         let cluster = Simulator(6, seed: 14)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -208,7 +208,7 @@ import Vocabulary
         #expect(cluster.nodes.allSatisfy { $0.machine.members.allSatisfy { $0.incarnation == 0 } })
     }
 
-    @Test func `sends an accusation back to whoever still believes the accused alive`() {
+    @Test func `returns an accusation to a peer that still considers the accused alive`() {
         let cluster = Simulator(4, seed: 15)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -243,7 +243,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `says goodbye to whoever is still at the newcomers`() {
+    @Test func `announces a departure to peers that are still joining`() {
         let address = PeerAddress("10.0.0.1:1")
         let name = NodeName("n1")
         let mine = Simulator.member(NodeName("me"), PeerAddress("10.0.0.0:1"), bootEpoch: 5)
@@ -275,7 +275,7 @@ import Vocabulary
         }
     }
 
-    @Test func `spreads what a member says of itself, its load with its signs of life`() {
+    @Test func `spreads a member's metadata, and its load with its heartbeats`() {
         let cluster = Simulator(6, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -318,7 +318,7 @@ import Vocabulary
         #expect(trip.map { $0 > .microseconds(100) && $0 < .milliseconds(3) } == true)
     }
 
-    @Test func `complains about another process of the same name and does not flap`() {
+    @Test func `reports another process with the same name, and does not flap`() {
         let cluster = Simulator(4, seed: 12)
         let twin = Simulator.member(
             NodeName("n1"),
@@ -348,7 +348,7 @@ import Vocabulary
         #expect(cluster.bytes - bytes < 20 * 10 * 1_000)
     }
 
-    @Test func `is decided by the seed alone`() {
+    @Test func `is deterministic for a given seed`() {
         func trace(_ seed: UInt64) -> UInt64 {
             let cluster = Simulator(6, seed: seed)
             cluster.startAll()

@@ -128,7 +128,7 @@ extension Publisher.Sent {
         #expect(!addresses.contains(PeerAddress("10.0.0.0:1")))
     }
 
-    @Test func `always go to whoever comes next by name, and to others by chance`() {
+    @Test func `always go to the next member by name, and to others at random`() {
         var publisher = Publisher()
         var others: Set<PeerAddress> = []
         for _ in 0..<20 {
@@ -143,7 +143,7 @@ extension Publisher.Sent {
     }
 
     @Test(arguments: [(10, 150), (100, 150), (1_000, 150), (30, 1_100), (40, 700), (3, 20_000)])
-    func `in a flood share packets that fit, and all of them are told of`(
+    func `in a burst are batched into packets, and all are announced`(
         count: Int,
         body: Int
     ) throws {
@@ -179,7 +179,7 @@ extension Publisher.Sent {
         #expect(publisher.told.values.count { $0 == head } >= 5)
     }
 
-    @Test func `share turns while they come without end, though their pace falters`() {
+    @Test func `are batched during a sustained burst, even if its rate varies`() {
         var publisher = Publisher()
         let count = 100
         for number in 0..<count {
@@ -190,7 +190,7 @@ extension Publisher.Sent {
         #expect(moments < count * 2 / 3)
     }
 
-    @Test func `are pushed again at once when the flood is over`() {
+    @Test func `are pushed at once again after the burst`() {
         var publisher = Publisher()
         for _ in 0..<500 { publisher.publish(body: 150) }
         publisher.pass(.milliseconds(500))
@@ -202,7 +202,7 @@ extension Publisher.Sent {
     }
 
     @Test(arguments: [1, 10, 300, 1_500])
-    func `are with everybody soon, however many come at once`(count: Int) {
+    func `reach every member soon, however many come at once`(count: Int) {
         let cluster = Simulator(20, seed: UInt64(count))
         cluster.startAll()
         cluster.run(for: .seconds(5))

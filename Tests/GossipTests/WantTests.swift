@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// Missing changes asked for by datagrams.
-@Suite struct `Wants` {
+@Suite struct `Requests for missing changes` {
     /// A cluster that has settled with some changes, and what the store would commit next.
     private func cluster(
         _ count: Int,
@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are answered to members, the same to all that want the same`() {
+    @Test func `are answered for members, with equal replies to equal requests`() {
         let (cluster, _) = cluster(4, seed: 1)
         let peers = members(of: cluster.nodes[0].machine)
         let after = Revision(epoch: 1, sequence: 2)
@@ -69,7 +69,7 @@ import Vocabulary
         #expect(supplies == [.supply(after: after, to: peers.map(\.address))])
     }
 
-    @Test func `bring packets that are not too long and end`() throws {
+    @Test func `return a finite number of packets within the size limit`() throws {
         let cluster = Simulator(2, seed: 2)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -90,7 +90,7 @@ import Vocabulary
         #expect(nothing.count == 1)
     }
 
-    @Test func `bring what is missing without a stream, and it is not pushed on`() throws {
+    @Test func `return the missing changes without a stream, and these are not pushed on`() throws {
         let (cluster, next) = cluster(4, seed: 3)
         var machine = cluster.nodes[0].machine
         var now = cluster.time
@@ -119,7 +119,7 @@ import Vocabulary
         #expect(announced)
     }
 
-    @Test func `without an answer are asked again on a stream`() throws {
+    @Test func `without a reply are repeated on a stream`() throws {
         let (cluster, next) = cluster(4, seed: 4)
         var machine = cluster.nodes[0].machine
         var now = cluster.time
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(again.from == peer.address)
     }
 
-    @Test func `that bring nothing are asked of somebody else soon`() throws {
+    @Test func `that return nothing are soon sent to another peer`() throws {
         let (cluster, next) = cluster(4, seed: 5)
         var machine = cluster.nodes[0].machine
         var now = cluster.time
@@ -155,7 +155,7 @@ import Vocabulary
         #expect(began.duration(to: now) <= .milliseconds(50))
     }
 
-    @Test func `of everything are asked on a stream at once`() throws {
+    @Test func `for the whole list use a stream at once`() throws {
         let (cluster, next) = cluster(3, seed: 6)
         cluster.restart(0, keepsList: false)
         cluster.run(for: .milliseconds(1))
@@ -173,7 +173,7 @@ import Vocabulary
 @Suite struct `Pushes` {
     /// By chance alone one of fifty would miss every fifth change or so.
     @Test(.tags(.randomized))
-    func `leave nobody out while nothing is lost`() {
+    func `reach every member when no packet is lost`() {
         let cluster = Simulator(50, seed: 21)
         cluster.startAll()
         cluster.run(for: .seconds(6))
@@ -186,7 +186,7 @@ import Vocabulary
         #expect(missed <= 2)
     }
 
-    @Test func `of what came together go out together`() {
+    @Test func `of changes that arrived together are sent together`() {
         let cluster = Simulator(4, seed: 22)
         cluster.startAll()
         cluster.run(for: .seconds(5))

@@ -55,7 +55,7 @@ import Testing
         #expect(try !AddressRule("allow all").allows(bytes("169.254.169.254")))
     }
 
-    @Test func `what is no rule is a flaw that says what to write`() {
+    @Test func `an invalid rule gives an error that says what to write`() {
         for text in [
             "10.0.0.0/8", "deny", "deny 10.0.0.0/33", "deny host", "allow 1.2.3", "deny ::/x",
         ] {
@@ -75,7 +75,7 @@ import Testing
         }
     }
 
-    @Test func `does not reach what its rule forbids, whichever way leads there`()
+    @Test func `does not reach what its rule forbids, by any path`()
         async throws
     {
         let asked = Mutex(0)
@@ -109,7 +109,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `is held up by its valve, so that no more comes than was asked for`() async throws {
+    @Test func `applies backpressure, so that no more arrives than was requested`() async throws {
         let count = 64
         let flood = LargeBody(chunks: count)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in

@@ -49,7 +49,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `keeps its connections`() async throws {
+    @Test func `reuses its connections`() async throws {
         let server = try serve { _ in .text("x") }
         let call = HTTPCall(url: server.url)
         _ = try await client.send(call)
@@ -139,7 +139,9 @@ import Testing
         server.stop()
     }
 
-    @Test func `hands out a feed as it comes, its head before the first chunk`() async throws {
+    @Test func `streams a feed as it arrives, with its headers before the first chunk`()
+        async throws
+    {
         let mayGoOn = Gate()
         let server = try serve { _ in
             HTTPResponse(status: 404, headers: [("X-A", "b")], body: .stream(TwoChunks(mayGoOn)))
@@ -213,7 +215,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `tells why it cannot connect`() async throws {
+    @Test func `reports why it cannot connect`() async throws {
         let server = try serve { _ in .text("") }
         server.stop()
         await expect(.cannotConnect("Connection refused"), HTTPCall(url: server.url))
@@ -231,7 +233,10 @@ import Testing
         ("ftp://a/", .unsupportedScheme("ftp")), ("file:///etc/passwd", .malformedURL),
         ("/relative", .malformedURL), ("gopher://a/", .unsupportedScheme("gopher")),
     ])
-    func `refuses what is no web address`(url: String, problem: HTTPClientError.Kind) async {
+    func `refuses an address that is not a web URL`(
+        url: String,
+        problem: HTTPClientError.Kind
+    ) async {
         await expect(problem, HTTPCall(url: url))
     }
 
@@ -243,7 +248,7 @@ import Testing
         }
     }
 
-    @Test func `never shows credentials in its sentences`() async throws {
+    @Test func `never shows credentials in its error messages`() async throws {
         for url in [
             "http://user:secret@127.0.0.1:1/path?access_token=secret#secret",
             "http://user:secret@host with space/?secret", "ftp://secret@a/?secret",

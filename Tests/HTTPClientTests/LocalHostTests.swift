@@ -20,7 +20,7 @@ import Testing
         #expect(mail.urlWithClientName(at: "smtp://[::1]/other") == "smtp://[::1]/other")
     }
 
-    @Test func `is told from a server that refuses`() {
+    @Test func `is distinguished from a server that refuses`() {
         typealias Kind = HTTPClientError.Kind
         #expect(Kind(connectError: ENETUNREACH) == .noRoute("Network is unreachable"))
         #expect(Kind(connectError: EHOSTUNREACH) == .noRoute("No route to host"))

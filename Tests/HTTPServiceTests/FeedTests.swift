@@ -35,7 +35,8 @@ import Testing
         server.stop()
     }
 
-    @Test func `that fails cuts the connection, so that nobody takes it for whole`() async throws {
+    @Test func `that fails closes the connection, so that it does not look complete`() async throws
+    {
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in
             HTTPResponse(status: 200, body: .stream(FailingStream(after: 3)))
         }
@@ -54,7 +55,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `is asked only as fast as its reader reads`() async throws {
+    @Test func `is read only as fast as its client reads`() async throws {
         let stream = CountingStream(total: 2_000, size: 65_536)
         let server = try HTTPServer(settings: HTTPServerSettings()) { request in
             request.path == "/feed"
@@ -134,7 +135,7 @@ import Testing
         for reader in readers { try await reader.value }
     }
 
-    @Test func `that has an end is cut when the server stops before it`() async throws {
+    @Test func `that is finite is cut off if the server stops first`() async throws {
         let stream = QuietStream(isEndless: false)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in
             HTTPResponse(status: 200, body: .stream(stream))

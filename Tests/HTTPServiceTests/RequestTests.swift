@@ -120,7 +120,7 @@ import Vocabulary
         ("Content-Length: 5", 400),
         ("Host: x\r\nContent-Length: 5", 200),
     ])
-    func `that two programs could read differently is refused, and nothing behind it read`(
+    func `that two programs could parse differently is refused, with all that follows`(
         headers: String,
         status: Int
     ) async throws {
@@ -153,7 +153,7 @@ import Vocabulary
             ("br", false), ("", false),
         ]
     )
-    func `of somebody who takes gzip gets long texts packed`(
+    func `that accepts gzip gets long texts compressed`(
         accepted: String,
         isPacked: Bool
     ) async throws {
@@ -183,7 +183,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `that is no HTTP does no harm`() async throws {
+    @Test func `that is not HTTP does no harm`() async throws {
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in .text("fine") }
         for text in [
             "\r\n\r\n", "nonsense\r\n\r\n", "GET\r\n\r\n", "\u{16}\u{3}\u{1}", "GET / HTTP/9",
@@ -265,7 +265,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `in chunks without a length is seen as well`() async throws {
+    @Test func `in chunks without a length is detected as well`() async throws {
         let server = try server()
         let connection = RawConnection(port: server.port)
         await connection.write("POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
@@ -303,12 +303,12 @@ import Vocabulary
         ("", ""), ("abc", "abc"), ("%41", "A"), ("%c3%A9", "é"), ("%", "%"), ("%4", "%4"),
         ("%zz", "%zz"), ("100%25", "100%"), ("%FF", "\u{FFFD}"), ("a%2Fb", "a/b"),
     ])
-    func `decodes what is coded and leaves the rest`(text: String, decoded: String) {
+    func `decodes escapes and leaves the rest`(text: String, decoded: String) {
         #expect(PercentCoding.decode(text) == decoded)
     }
 
     @Test(arguments: ["", "a/b c?d=é&%+", "~-._", "\u{0}\u{7F}😀"])
-    func `comes back`(text: String) {
+    func `round-trips`(text: String) {
         let encoded = PercentCoding.encode(text)
         #expect(PercentCoding.decode(encoded) == text)
         #expect(encoded.utf8.allSatisfy { (0x21...0x7E).contains($0) && $0 != 0x2F })

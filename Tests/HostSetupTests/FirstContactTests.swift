@@ -3,11 +3,11 @@ import Testing
 
 @testable import HostSetup
 
-@Suite struct `The first question to a store` {
+@Suite struct `The first request to a store` {
     @Test(arguments: [
         (StoreError.unavailable("slow"), 5), (.unknown("cut"), 5), (.corrupt("x"), 1),
     ])
-    func `is repeated only while there is hope`(error: StoreError, tries: Int) async {
+    func `is retried only while the error may be temporary`(error: StoreError, tries: Int) async {
         var count = 0
         await #expect(throws: error) {
             try await withStoreRetries(pausing: .zero) {

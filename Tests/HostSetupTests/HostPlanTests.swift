@@ -12,7 +12,7 @@ import Vocabulary
     }
 
     @Test(arguments: MemberProgram.allCases)
-    func `is what the packages bring, with every setting`(program: MemberProgram) throws {
+    func `is what the packages install, with every setting`(program: MemberProgram) throws {
         #expect(
             try text("packaging/etc/\(program.rawValue).conf")
                 == HostPlan().settingsText(of: program)

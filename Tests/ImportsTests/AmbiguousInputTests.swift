@@ -5,7 +5,7 @@ import Vocabulary
 
 @testable import Imports
 
-@Suite struct `An import of doubtful input` {
+@Suite struct `An import of ambiguous input` {
     private let timer = "# /u/a.timer\n[Timer]\nOnCalendar=daily\n\n"
     private let service = "# /u/a.service\n[Service]\nExecStart=/bin/echo x\n"
 
@@ -26,7 +26,7 @@ import Vocabulary
         #expect(jobs.map { $0.spec.text(at: "shell.command") } == ["/bin/echo x"])
     }
 
-    @Test func `takes a path among a unit's settings for a comment`() throws {
+    @Test func `treats a path among a unit's settings as a comment`() throws {
         let text = timer + service + "# /u/other.service\nUser=nobody\n"
         let jobs = try ImportKind.systemd.jobs(in: text)
         #expect(jobs.map { $0.spec.text(at: "shell.user") } == ["nobody"])

@@ -64,7 +64,7 @@ import Vocabulary
             ),
         ] as [(String, String, String, String?)]
     )
-    func `is taken with what Dkron takes`(
+    func `accepts what Dkron accepts`(
         path: String,
         value: String,
         field: String,

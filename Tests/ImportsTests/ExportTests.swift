@@ -4,7 +4,7 @@ import Vocabulary
 
 @testable import Imports
 
-@Suite struct `An export as people have it` {
+@Suite struct `A real-world export` {
     private static func cronJob(_ name: String, _ schedule: String, _ more: String = "") -> String {
         """
         kind: CronJob
@@ -76,11 +76,11 @@ import Vocabulary
         ("Feë Tîgö", "fee-tigo"), ("Fee\u{308}", "fee"), ("Größe Łódź", "grosse-lodz"),
         ("Отчёт за день", "otchet-za-den"), ("DB備份2", "db-bei-fen-2"), ("🙂", ""),
     ])
-    func `has names in any letters`(title: String, name: String) {
+    func `has names in any script`(title: String, name: String) {
         #expect(ForeignName.slug(title) == name)
     }
 
-    @Test func `has its parents anywhere, and none in a circle`() throws {
+    @Test func `has its parents in any order, and none in a cycle`() throws {
         let pairs = [("child", "top"), ("top", ""), ("x", "y"), ("y", "x")]
         let text = pairs.map {
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
@@ -103,7 +103,7 @@ import Vocabulary
             (.xxlJob, "{id: 1, jobGroup: 1, executorHandler: a}", 1),
         ] as [(ImportKind, String, Int)]
     )
-    func `has a field that nobody knows named, at every level`(
+    func `has unknown fields reported at every level`(
         kind: ImportKind,
         text: String,
         levels: Int

@@ -16,7 +16,9 @@ import Vocabulary
     private let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
 
     @Test(arguments: ImportKind.allCases)
-    func `of the examples is as reviewed, and a master takes every job`(kind: ImportKind) throws {
+    func `of the examples matches the golden files, and a master accepts every job`(
+        kind: ImportKind
+    ) throws {
         let folder = "\(Self.folder)/\(kind.rawValue)/"
         let names = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
         var files: [String: String?] = [:]
@@ -54,7 +56,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["often", "1:2:3.5", "*-*-*-*", "*-*~0", "Mon Tue Wed", "12:"])
-    func `refuses what is no calendar event`(event: String) {
+    func `refuses an invalid calendar event`(event: String) {
         #expect(throws: Untranslatable.self) { try SystemdTime.schedule(event) }
     }
 

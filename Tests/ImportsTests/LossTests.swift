@@ -48,7 +48,7 @@ import Vocabulary
         }
     }
 
-    @Test func `goes by the later of two variables with one name`() throws {
+    @Test func `uses the later of two variables with one name`() throws {
         let plain = "{name: DIR, value: /tmp}"
         #expect(try cronJob("command: [rm, '$(DIR)'], env: [\(plain), \(secret)]").refusal != nil)
         let taken = try cronJob("command: [/bin/rm, '$(DIR)'], env: [\(secret), \(plain)]")
@@ -64,7 +64,7 @@ import Vocabulary
         ("DIR=/x prepare; rm -r \"$DIR/\"", "", true), ("printenv LEVEL", "", false),
         ("curl -X POST a && echo DONE", "", false),
     ])
-    func `takes any unset variable for one of envFrom`(
+    func `assumes that any unset variable comes from envFrom`(
         script: String,
         prefix: String,
         isRefused: Bool
@@ -86,7 +86,7 @@ import Vocabulary
         #expect(try cronJob("command: [tidy]").manifest["pause"] != nil)
     }
 
-    @Test func `sets a job loose without its image if it is told to, unless it is suspended`()
+    @Test func `enables a job without its image on request, unless it is suspended`()
         throws
     {
         var options = ImportKind.Options()

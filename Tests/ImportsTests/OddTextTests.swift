@@ -5,13 +5,13 @@ import Vocabulary
 
 @Suite struct `An import of odd text` {
     @Test(arguments: ["\u{600}{{secret.key}}", "{{\u{301}", "{{{job}}}", "{{open}}", "{ {{{{"])
-    func `sends a request's text as it stands`(text: String) throws {
+    func `sends a request's text verbatim`(text: String) throws {
         let template = try TaskTemplate(try #require(Value.escapingBraces(text).string))
         #expect(Array(try template.filled(with: [:]).utf8) == Array(text.utf8))
     }
 
     @Test(arguments: ["{{ job }}", "{{open}}", "{{json.node}} {{", "{{timer}}", "{{job}} {{own}}"])
-    func `hands data to the task, and back, as it stands`(text: String) throws {
+    func `passes data to the task, and back, verbatim`(text: String) throws {
         let spec = XXLJob.translate(["id": 1, "executorParam": .string(text)], app: "a").spec
         let stored = try #require(spec["executor"]?["param"]?.string)
         let job = JobSpec(task: .shell(ShellTask(command: "x")), schedule: nil)
@@ -42,12 +42,12 @@ import Vocabulary
         )
     }
 
-    @Test func `divides a command at quotes and blanks that have an accent behind them`() throws {
+    @Test func `splits a command at quotes and blanks that a combining accent follows`() throws {
         let words = try CommandParser.split("a '\u{301} b' \u{301}c \\\u{301}")
         #expect(words == ["a", "\u{301} b", "\u{301}c", "\u{301}"])
     }
 
-    @Test func `fills in systemd's signs that have an accent behind them`() throws {
+    @Test func `expands systemd's specifiers that a combining accent follows`() throws {
         let unit = "[Timer]\nOnCalendar=daily\n[Service]\nExecStart=/a %N\u{301} ${B}\u{301}"
         let command = try ImportKind.systemd.job(in: unit).spec.text(at: "shell.command")
         #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")

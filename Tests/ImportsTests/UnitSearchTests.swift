@@ -61,7 +61,7 @@ import Vocabulary
         #expect(plan.jobs.map(\.name) == ["dump-15-a-b", "dump-shop"])
     }
 
-    @Test func `pauses what is not enabled, and passes over what is masked or elsewhere`() throws {
+    @Test func `pauses what is not enabled, and skips what is masked or elsewhere`() throws {
         let plan = try ImportKind.systemd.plan(
             at: "/u",
             [
@@ -82,7 +82,7 @@ import Vocabulary
         #expect(commands(plan) == ["unit: /u/a.service.d/b.conf cannot be read"])
     }
 
-    @Test func `makes no user's own unit root`() throws {
+    @Test func `does not run a user's own unit as root`() throws {
         let path = "/home/ada/.config/systemd/user/a.timer"
         let job = try ImportKind.systemd.plan(at: path, [path: daily + service("")]).jobs[0]
         #expect(job.spec["shell"]?["user"] == nil)

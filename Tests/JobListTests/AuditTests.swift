@@ -37,7 +37,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `sums are the same whichever way a copy came to its rows, and after a restart`()
+    func `checksums do not depend on how a replica got its rows, or on a restart`()
         async throws
     {
         for seed in UInt64(1)...5 {
@@ -62,7 +62,7 @@ import Vocabulary
         }
     }
 
-    @Test func `two copies differ in the bucket of the row that differs alone`() async throws {
+    @Test func `two replicas differ only in the bucket of the differing row`() async throws {
         var history = History()
         history.commitJobs(500)
         var other = history
@@ -80,7 +80,7 @@ import Vocabulary
         #expect(marks.count < 10)
     }
 
-    @Test func `a body that the disk changed is found by reading and fixed`() async throws {
+    @Test func `a body corrupted on disk is found by a scan and repaired`() async throws {
         var history = History()
         history.commitJobs(40)
         var replica = try open()
@@ -105,7 +105,7 @@ import Vocabulary
         "UPDATE object SET deleted=1 WHERE number=20",
         "UPDATE object SET created=created+1 WHERE number=20",
     ])
-    func `a row that the disk changed shows beside another copy, and is fixed`(
+    func `a row corrupted on disk is found by comparing replicas, and repaired`(
         sql: String
     ) async throws {
         var history = History()
@@ -129,7 +129,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
     }
 
-    @Test func `what changes while the rows are read is not taken for damage`() async throws {
+    @Test func `a change during the scan is not mistaken for corruption`() async throws {
         var random = SeededGenerator(seed: 3)
         var history = History()
         history.commitAtRandom(60, using: &random)
@@ -158,7 +158,7 @@ import Vocabulary
         #expect(try await replica.everything() == before)
     }
 
-    @Test func `watchers of a fixed list have to list again`() async throws {
+    @Test func `watchers of a repaired list have to list again`() async throws {
         var history = History()
         history.commitJobs(3)
         var replica = try open()
@@ -183,7 +183,7 @@ import Vocabulary
         folder = try ListFolder()
     }
 
-    @Test func `a poisoned batch is set aside once, over a restart too, and the store decides`()
+    @Test func `a poisoned batch is quarantined once, across restarts, and the store decides`()
         async throws
     {
         var history = History()

@@ -31,7 +31,7 @@ import Vocabulary
         }
     }
 
-    @Test func `without a start the whole list comes first, then a bookmark, then what is new`()
+    @Test func `without a start revision the list comes first, then a bookmark, then changes`()
         async throws
     {
         var history = History()
@@ -52,8 +52,7 @@ import Vocabulary
         )
     }
 
-    @Test func `what changes while the list is read comes once, before the bookmark`() async throws
-    {
+    @Test func `a change during the listing is delivered once, before the bookmark`() async throws {
         var history = History()
         history.commitJobs(20)
         _ = try await replica.apply(history.batches)
@@ -106,7 +105,7 @@ import Vocabulary
         #expect(feed.waiting == 0)
     }
 
-    @Test func `a silence ends in a bookmark of what was handed over`() async throws {
+    @Test func `an idle period ends in a bookmark of what was delivered`() async throws {
         var history = History()
         history.commitJobs(2)
         _ = try await replica.apply(history.batches)
@@ -117,7 +116,7 @@ import Vocabulary
         #expect(feed.waiting == 0)
     }
 
-    @Test func `a start that history does not know is answered with the floor`() async throws {
+    @Test func `a start revision outside the history is answered with the floor`() async throws {
         var history = History()
         history.commitJobs(70)
         _ = try await replica.apply(history.batches)
@@ -168,7 +167,7 @@ import Vocabulary
         #expect(try await items.value == history.batches[2].records.map { .put($0) })
     }
 
-    @Test func `a list that was replaced under a cursor is a reset, not a silence`() async throws {
+    @Test func `replacing the list under a cursor sends a reset`() async throws {
         var history = History()
         history.commitJobs(3)
         _ = try await replica.apply(history.batches)
@@ -191,7 +190,7 @@ import Vocabulary
         #expect(feed.waiting == 0)
     }
 
-    @Test func `a watcher sees its tenants and kinds and nothing of the rest`() async throws {
+    @Test func `a watcher sees only its tenants and kinds`() async throws {
         var history = History()
         history.commit([
             (History.key("a", tenant: "alpha"), "1"), (History.key("b", tenant: "beta"), "2"),
@@ -210,7 +209,7 @@ import Vocabulary
         (FeedFilter(kinds: [.calendar, .token]), ["days", "key", "other-key"]),
         (FeedFilter(tenants: ["zoo"]), ["first", "second"]),
     ])
-    func `a listing does not read through jobs that it does not want`(
+    func `a listing does not scan jobs that its filter excludes`(
         filter: FeedFilter,
         wanted: [String]
     ) async throws {
@@ -233,7 +232,7 @@ import Vocabulary
     }
 
     @Test(arguments: UInt64(1)...12)
-    func `a listing has all that it wants, wherever its pages end`(seed: UInt64) async throws {
+    func `a listing has all matching objects, wherever its pages end`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let tenants = ["a", "a-b", "b"]
         let kinds: [ObjectKind] = [.calendar, .job, .token]

@@ -53,7 +53,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `outlines cut out of documents are those of the jobs`() throws {
+    func `outlines extracted from documents match those of the jobs`() throws {
         var random = SeededGenerator(seed: 3)
         for round in 0..<2_000 {
             let job = job(&random)
@@ -70,7 +70,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is no job, or not one that is understood, has no outline`() {
+    @Test func `an object that is not a readable job has no outline`() {
         let bodies = [
             "", "{}", "[]", "null", #"{"spec":3}"#, #"{"spec":{"shell":"a"}"#,
             #"{"spec":{"shell":"a"}} "#, #"{"spec":{"shell":"a","moon":"full"}}"#,
@@ -170,7 +170,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `follow the documents through batches, installations and fixing`() async throws {
+    func `follow the documents through batches, installations and repairs`() async throws {
         for seed in UInt64(1)...4 {
             let history = history(120, seed: seed)
             let replica = try open()
@@ -194,7 +194,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are made for a file that had none, which keeps everything else`() async throws {
+    @Test func `are added to a file that had none, which keeps everything else`() async throws {
         let history = history(120, seed: 9)
         var replica = try open()
         _ = try await replica.apply(history.batches)
@@ -250,7 +250,7 @@ import Vocabulary
         #expect((0...4).compactMap { cache.content(of: $0, at: version) } == [2, 3])
     }
 
-    @Test func `definitions are found by uid, and what cannot be read is told apart`()
+    @Test func `definitions are found by uid, and unreadable ones are distinguished`()
         async throws
     {
         var history = JobHistory()

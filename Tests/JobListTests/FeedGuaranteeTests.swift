@@ -94,7 +94,8 @@ import Vocabulary
         }
     }
 
-    @Test func `atomic: all changes of a revision come in one answer, in both modes`() async throws
+    @Test func `atomic: all changes of a revision come in one response, in both modes`()
+        async throws
     {
         var history = History()
         history.commitJobs(5)
@@ -113,7 +114,9 @@ import Vocabulary
         }
     }
 
-    @Test func `latest: what changed often comes once, what is gone comes as gone`() async throws {
+    @Test func `latest: repeated changes are delivered once, and deletions as deletions`()
+        async throws
+    {
         var history = History()
         history.commitJobs(3)
         for _ in 0..<50 { history.commit([(History.key("job-000001"), "\(history.head)")]) }
@@ -193,7 +196,9 @@ import Vocabulary
         }
     }
 
-    @Test func `a new epoch that goes on where the watcher was is no reset`() async throws {
+    @Test func `a new epoch that continues from the watcher's position causes no reset`()
+        async throws
+    {
         var history = History()
         history.commitJobs(5)
         let replica = try replica()
@@ -233,7 +238,7 @@ import Vocabulary
     // Where the feed of another store failed. Numbers are those of its public reports.
 
     @Test(.tags(.randomized))
-    func `etcd 15237 and 17557: no bookmark runs ahead of what was handed over`() async throws {
+    func `etcd 15237 and 17557: no bookmark runs ahead of what was delivered`() async throws {
         for seed in UInt64(1)...10 {
             var random = SeededGenerator(seed: seed)
             let folder = try ListFolder()
@@ -287,7 +292,7 @@ import Vocabulary
         }
     }
 
-    @Test func `etcd 16839: watchers that do not read cost their cursors and nothing more`()
+    @Test func `etcd 16839: watchers that do not read cost only their cursors`()
         async throws
     {
         var history = History()
@@ -362,7 +367,7 @@ import Vocabulary
         #expect(feed.waiting == 0)
     }
 
-    @Test func `etcd 20262: a quiet watcher learns of a place that compaction has not passed`()
+    @Test func `etcd 20262: an idle watcher learns a revision that is not compacted`()
         async throws
     {
         var history = History()

@@ -19,7 +19,8 @@ import Vocabulary
         try await replica.changes(after: replica.horizon, limit: 10_000).count
     }
 
-    @Test func `the least of count, age and bytes decides how much is kept`() async throws {
+    @Test func `the tightest limit of count, age and bytes decides how much is kept`() async throws
+    {
         var history = History()
         history.commitJobs(100)
         let size = 150
@@ -43,7 +44,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what members still need is kept, up to twice as much`() async throws {
+    @Test func `history that members still need is kept, up to twice the limit`() async throws {
         var history = History()
         history.commitJobs(70)
         let replica = try Replica(settings)
@@ -57,7 +58,7 @@ import Vocabulary
         #expect(try await kept(replica) == 50)
     }
 
-    @Test func `a tombstone goes when it is old and nobody needs it`() async throws {
+    @Test func `a tombstone is removed when it is old and no member needs it`() async throws {
         var history = History()
         history.commitJobs(10)
         history.commit([(History.key("job-000001"), nil)])
@@ -89,7 +90,9 @@ import Vocabulary
         #expect(await replica.tombstoneHorizon <= replica.horizon)
     }
 
-    @Test func `a copy from before a forgotten deletion brings nothing back`() async throws {
+    @Test func `a replica from before a pruned deletion does not resurrect the object`()
+        async throws
+    {
         var history = History()
         history.commitJobs(20)
         let stale = try Replica(ReplicaSettings(path: "\(folder.path)/stale.db"))

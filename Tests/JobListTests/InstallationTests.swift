@@ -87,7 +87,9 @@ import Vocabulary
         try await replica.beginInstallation().add(first)
     }
 
-    @Test func `a list that changes while it is sent ends as of one position`() async throws {
+    @Test func `a list that changes during the transfer ends at one consistent position`()
+        async throws
+    {
         var history = History()
         history.commitJobs(60)
         let replica = try open()
@@ -114,7 +116,7 @@ import Vocabulary
         #expect(await replica.audit().sums == whole.audit().sums)
     }
 
-    @Test func `a broken transfer goes on where it was, with another member too`() async throws {
+    @Test func `an interrupted transfer resumes, even from another member`() async throws {
         var history = History()
         history.commitJobs(100)
         let replica = try open()
@@ -138,7 +140,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
     }
 
-    @Test func `a member that is behind what was taken is of no use`() async throws {
+    @Test func `a member that is behind the partial transfer cannot continue it`() async throws {
         var history = History()
         history.commitJobs(30)
         let behind = history
@@ -175,7 +177,7 @@ import Vocabulary
         #expect(try !folder.files.contains("replica.db.fresh"))
     }
 
-    @Test func `a chunk that was damaged on the way is refused, and sent again`() async throws {
+    @Test func `a chunk that was corrupted in transit is refused, and sent again`() async throws {
         var history = History()
         history.commitJobs(20)
         let sound = chunk(history, after: nil)
@@ -213,7 +215,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
     }
 
-    @Test func `a copy that went further meanwhile by itself is not put back`() async throws {
+    @Test func `a replica that has advanced meanwhile is not rolled back`() async throws {
         var history = History()
         history.commitJobs(10)
         let replica = try open()
@@ -257,7 +259,7 @@ import Vocabulary
         #expect(try await revived.everything() == new.records)
     }
 
-    @Test func `readers see the one copy or the other while they change places`() async throws {
+    @Test func `readers see either the old or the new replica during the swap`() async throws {
         var history = History()
         history.commitJobs(200)
         let replica = try open()
@@ -278,7 +280,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
     }
 
-    @Test func `rows are sent as they are kept`() async throws {
+    @Test func `rows are sent in their stored form`() async throws {
         var history = History()
         history.commitJobs(30)
         history.commit([(History.key("job-000003"), nil)])

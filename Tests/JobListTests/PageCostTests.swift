@@ -30,7 +30,7 @@ import Vocabulary
     }
 
     @Test(arguments: [ObjectKind.job, .calendar, .token], [nil, "home"])
-    func `costs what it holds`(kind: ObjectKind, tenant: String?) async throws {
+    func `has a cost proportional to its contents`(kind: ObjectKind, tenant: String?) async throws {
         let first = try await replica.records(kind: kind, tenant: tenant, after: nil, limit: 2)
         let key = first.last?.key
         let second = try await replica.records(kind: kind, tenant: tenant, after: key, limit: 2)
@@ -38,7 +38,7 @@ import Vocabulary
         #expect(try await steps() < Self.jobs)
     }
 
-    @Test func `costs as little in a snapshot, a feed or the columns`() async throws {
+    @Test func `has the same low cost in a snapshot, a feed or the columns`() async throws {
         #expect(try await replica.snapshot(after: nil, limit: 2).records.count == 2)
         #expect(try await replica.chunk(after: nil, limit: 2).chunk.count == 2)
         #expect(try await replica.latest(after: .zero, limit: 2).records.count == 2)
@@ -46,7 +46,7 @@ import Vocabulary
         #expect(try await steps() < Self.jobs)
     }
 
-    @Test func `is counted by the index, without what is deleted`() async throws {
+    @Test func `is counted by the index, without deleted objects`() async throws {
         var history = history
         history.commit([(History.key("job-000007"), nil), (History.key("a", tenant: "other"), "a")])
         history.commit([(History.key("a", tenant: "other"), nil)])
@@ -55,7 +55,7 @@ import Vocabulary
         #expect((1..<4 * Int64(Self.jobs)).contains(try await steps()))
     }
 
-    @Test func `is counted without a look at all that another tenant has deleted`() async throws {
+    @Test func `is counted without scanning another tenant's deleted objects`() async throws {
         var history = history
         history.commit(history.records.map { ($0.key, nil) })
         history.commit(["a", "b"].map { (History.key($0, tenant: "other"), "a") })

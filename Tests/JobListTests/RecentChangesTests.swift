@@ -19,7 +19,7 @@ import Vocabulary
         return history
     }
 
-    @Test func `are told from every position among them, and from no other`() {
+    @Test func `are served from every position that they cover, and from no other`() {
         let batches = history(10).batches
         let recent = RecentChanges(at: batches[2].position)
         recent.append(Array(batches[3..<7]))
@@ -38,7 +38,7 @@ import Vocabulary
         #expect(recent.changes(after: beyond, limit: 100, bytes: 1 << 20) == [])
     }
 
-    @Test func `come in pages of so many and so many bytes, but at least one`() {
+    @Test func `come in pages limited by count and bytes, with at least one change`() {
         let batches = history(10).batches
         let recent = RecentChanges(at: .start)
         recent.append(batches)
@@ -46,7 +46,7 @@ import Vocabulary
         #expect(recent.changes(after: .zero, limit: 4, bytes: 1)?.count == 1)
     }
 
-    @Test func `are kept within bounds, the newest of them`() {
+    @Test func `are limited to the newest ones`() {
         let count = 3 * RecentChanges.countLimit
         let batches = history(count).batches
         let recent = RecentChanges(at: .start)
@@ -64,7 +64,7 @@ import Vocabulary
         #expect(known == Array(known[0]..<count))
     }
 
-    @Test func `are what the log says, while it is written and after a restart`() async throws {
+    @Test func `match the log, while it is written and after a restart`() async throws {
         let history = history(40)
         let replica = try Replica(ReplicaSettings(path: folder.database))
         for batch in history.batches {
@@ -83,7 +83,7 @@ import Vocabulary
         #expect(try await reopened.changes(after: after, limit: 100) == told)
     }
 
-    @Test func `are not told of a transaction that was undone`() async throws {
+    @Test func `omit a transaction that was rolled back`() async throws {
         var history = history(3)
         let sound = history.batches
         history.commitJobs(1)
@@ -96,7 +96,7 @@ import Vocabulary
         #expect(replica.recent(after: .zero, limit: 9) == sound)
     }
 
-    @Test func `end with what the log forgets`() async throws {
+    @Test func `are dropped when the log is compacted`() async throws {
         let history = history(100)
         let replica = try Replica(ReplicaSettings(path: folder.database, keptBatches: 20))
         for batch in history.batches { _ = try await replica.apply([batch]) }

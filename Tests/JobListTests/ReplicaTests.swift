@@ -33,7 +33,7 @@ import Vocabulary
         #expect(try await replica.record(uid: UID("uid-of-b"))?.key == History.key("b"))
     }
 
-    @Test func `a batch that comes twice changes nothing`() async throws {
+    @Test func `a duplicate batch changes nothing`() async throws {
         var history = History()
         history.commitJobs(5)
         let replica = try open()
@@ -43,7 +43,7 @@ import Vocabulary
         #expect(try await replica.changes(after: .zero, limit: 10) == history.batches)
     }
 
-    @Test func `a gap is named and nothing behind it is applied`() async throws {
+    @Test func `a gap is reported and nothing after it is applied`() async throws {
         var history = History()
         history.commitJobs(5)
         let replica = try open()
@@ -54,7 +54,7 @@ import Vocabulary
         #expect(await replica.count == 1)
     }
 
-    @Test func `another history is told apart at its first commit`() async throws {
+    @Test func `a different history is detected at its first commit`() async throws {
         var ours = History()
         ours.commitJobs(3)
         var theirs = ours
@@ -74,7 +74,7 @@ import Vocabulary
         #expect(try await replica.everything() == ours.records)
     }
 
-    @Test func `a batch that does not match its digests is refused, its elders are kept`()
+    @Test func `a batch that does not match its digests is refused, but earlier ones are kept`()
         async throws
     {
         var history = History()
@@ -106,7 +106,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a copy goes on after a restart where it was`() async throws {
+    @Test func `a replica resumes at its position after a restart`() async throws {
         var history = History()
         history.commitJobs(10)
         do {
@@ -137,7 +137,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a job edited many times in a moment is there as it was last, after a kill too`()
+    @Test func `a rapidly edited job has its last version, even after a kill`()
         async throws
     {
         var history = History()
@@ -160,7 +160,7 @@ import Vocabulary
         #expect(await revived.filesSetAside.isEmpty)
     }
 
-    @Test func `the objects on the disk follow the log soon, although nobody reads them`()
+    @Test func `the objects on disk soon catch up with the log, even without readers`()
         async throws
     {
         var history = History()
@@ -174,7 +174,7 @@ import Vocabulary
         #expect(await replica.position() == history.head)
     }
 
-    @Test func `a log that goes on with what is no commit is set aside`() async throws {
+    @Test func `a log with a corrupt tail is quarantined`() async throws {
         var history = History()
         history.commitJobs(3)
         let replica = try open()
@@ -190,7 +190,7 @@ import Vocabulary
         #expect(await revived.position() == .start)
     }
 
-    @Test func `a file that is no database is set aside and fetched again`() async throws {
+    @Test func `a file that is not a database is quarantined and fetched again`() async throws {
         let junk = Data(repeating: 0x5A, count: 20_000)
         try junk.write(to: URL(filePath: folder.database))
         let replica = try open()
@@ -200,7 +200,7 @@ import Vocabulary
         #expect(try Data(contentsOf: URL(filePath: aside)) == junk)
     }
 
-    @Test func `damage that shows while running starts a fresh copy that can be filled`()
+    @Test func `corruption at run time starts a fresh replica that can be filled`()
         async throws
     {
         var history = History()
@@ -230,7 +230,7 @@ import Vocabulary
         #expect(await revived.position() == history.head)
     }
 
-    @Test func `a file whose pages are overwritten is set aside, at the start or when it shows`()
+    @Test func `a file with overwritten pages is quarantined, at startup or on detection`()
         async throws
     {
         var history = History()

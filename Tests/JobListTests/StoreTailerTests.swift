@@ -51,7 +51,7 @@ import Vocabulary
         (300, [10, 10, 10, 10, 10], false),
         (1, [1, 1, 30, 1, 1, 1, 1, 1], false),
     ])
-    func `a copy that lacks a large part takes the whole list`(
+    func `a replica that is far behind loads a snapshot`(
         known: Int,
         commits: [Int],
         isWhole: Bool
@@ -75,7 +75,7 @@ import Vocabulary
         try await expectCaughtUp()
     }
 
-    @Test func `a copy without room for a second one follows by changes`() async throws {
+    @Test func `a replica without space for a second copy catches up by changes`() async throws {
         store.edit { $0.history.commitJobs(1) }
         try await expectCaughtUp()
         store.edit { $0.history.commitJobs(60) }
@@ -87,7 +87,7 @@ import Vocabulary
         #expect(await tailer.catchUp() == .current(store.head))
     }
 
-    @Test func `a copy that is current costs one pulse`() async throws {
+    @Test func `an up-to-date replica costs one pulse`() async throws {
         store.edit { $0.history.commitJobs(2) }
         try await expectCaughtUp()
         _ = calls
@@ -95,7 +95,7 @@ import Vocabulary
         #expect(calls == ["pulse"])
     }
 
-    @Test func `history that is gone is replaced by a snapshot`() async throws {
+    @Test func `compacted history is replaced by a snapshot`() async throws {
         store.edit { $0.history.commitJobs(5) }
         try await expectCaughtUp()
         store.edit {
@@ -106,7 +106,7 @@ import Vocabulary
         #expect(await replica.horizon == store.head.revision)
     }
 
-    @Test func `a whole copy waits for whoever has the old one open, and is not read again`()
+    @Test func `a loaded snapshot waits for readers of the old replica, and is not read again`()
         async throws
     {
         store.edit { $0.history.commitJobs(3) }
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(calls.allSatisfy { !$0.hasPrefix("snapshot") })
     }
 
-    @Test func `a list that changes while it is read is put together as of one position`()
+    @Test func `a list that changes while it is read ends at one consistent position`()
         async throws
     {
         store.edit { state in
@@ -151,7 +151,7 @@ import Vocabulary
         try await expectCaughtUp()
     }
 
-    @Test func `a store that went back is refused and nothing is changed`() async throws {
+    @Test func `a store that was rolled back is refused and nothing is changed`() async throws {
         let tailer = StoreTailer(
             store: WitnessedStore(store, witness: HistoryWitness()),
             list: replica
@@ -190,7 +190,9 @@ import Vocabulary
         await #expect(throws: FeedError.self) { try await cursor.next(timeout: .zero) }
     }
 
-    @Test func `a new epoch that does not join this copy is taken from a snapshot`() async throws {
+    @Test func `a new epoch that does not continue this replica is loaded from a snapshot`()
+        async throws
+    {
         var history = History()
         history.commitJobs(5)
         var lost = history
@@ -203,7 +205,7 @@ import Vocabulary
         #expect(try await replica.record(History.key("job-000007")) == nil)
     }
 
-    @Test func `a store that is away leaves the copy as it is`() async throws {
+    @Test func `an unavailable store leaves the replica unchanged`() async throws {
         store.edit { $0.history.commitJobs(3) }
         try await expectCaughtUp()
         let have = store.head
@@ -212,7 +214,7 @@ import Vocabulary
         #expect(report == .storeUnavailable(have: have, .unavailable("gone fishing")))
     }
 
-    @Test func `a store whose pages contradict its snapshot is given up on, not asked for ever`() {
+    @Test func `a store whose pages contradict its snapshot is not retried for ever`() {
         let have = Position(revision: Revision(epoch: 1, sequence: 3), digest: .zero)
         let head = Position(revision: Revision(epoch: 1, sequence: 9), digest: .zero)
         var plan = TailPlan(have: have, head: head)
@@ -228,7 +230,8 @@ import Vocabulary
         }
     }
 
-    @Test func `callers that come at once each get what the store had at their call`() async throws
+    @Test func `concurrent callers each get at least what the store had at their call`()
+        async throws
     {
         store.edit { $0.history.commitJobs(1) }
         try await expectCaughtUp()
@@ -245,7 +248,7 @@ import Vocabulary
         try await expectCaughtUp()
     }
 
-    @Test func `a snapshot that somebody else installs is waited for, and shared by all who wait`()
+    @Test func `a snapshot that another caller installs is awaited, and shared by all waiters`()
         async throws
     {
         var settings = TailerSettings()
@@ -259,7 +262,7 @@ import Vocabulary
         for caller in callers { #expect(await caller.value == .current(store.head)) }
     }
 
-    @Test func `a snapshot that somebody else never finishes is not waited for for ever`()
+    @Test func `the wait for another caller's unfinished snapshot is bounded`()
         async throws
     {
         var settings = TailerSettings()

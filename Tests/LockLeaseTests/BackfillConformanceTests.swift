@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `starts what was skipped or came before the job, in order`(
+    func `starts skipped times and times before the job existed, in order`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -97,7 +97,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is sent again has its first answer and no second effect`(
+    func `that is resent returns its first response and has no second effect`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -117,7 +117,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is only planned if that was asked for`(_ backEnd: BackEnd) async throws {
+    func `is only planned in a dry run`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put()
         let identity = try await fixture.store.identify()
@@ -156,7 +156,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not take a pruned run for one that never was`(_ backEnd: BackEnd) async throws {
+    func `does not mistake a pruned run for one that never ran`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(keep: 1))
@@ -182,7 +182,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not trust a skip that stands for a restored history`(
+    func `does not trust a skip that was recorded for a restore`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -196,7 +196,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `waits for room, and for as long as its job is paused`(_ backEnd: BackEnd) async throws {
+    func `waits for capacity, and while its job is paused`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid, isEnabled: false))
@@ -218,7 +218,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of as many instants as an order may have is one commit`(_ backEnd: BackEnd) async throws {
+    func `of the maximum number of scheduled times is one commit`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put()
         let seconds = (1...Int64(BackfillOrder.limit)).map { -60 * $0 }.sorted()

@@ -8,7 +8,7 @@ import Testing
         (StoreError.refused("locked"), [5], 7), (.tooLarge("large"), [0, 7], 11),
         (.corrupt("damaged"), Array(0..<8), 15), (.refused("locked"), [], 1),
     ])
-    func `fails only its bad members`(error: StoreError, bad: [Int], calls: Int) async {
+    func `fails only its invalid items`(error: StoreError, bad: [Int], calls: Int) async {
         var sent: [[Int]] = []
         let outcomes = await BatchSplit(Array(0..<8)).finish { part throws(StoreError) in
             sent.append(part)
@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test(arguments: [StoreError.unavailable("away"), .unknown("cut"), .sessionLost])
-    func `is not sent again if no member is to blame`(error: StoreError) {
+    func `is not resent if no item caused the error`(error: StoreError) {
         var split = BatchSplit<Int, Int>([1, 2])
         split.record(.failure(error))
         #expect(split.next == nil && split.outcomes == [.failure(error), .failure(error)])

@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-@Suite struct `A claim by calendars` {
+@Suite struct `A claim that depends on calendars` {
     @Test(arguments: BackEnd.allCases)
     func `is stale once an edit of one of them has returned`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -26,7 +26,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is stale while one of them is deleted, and of another tenant's no business`(
+    func `is stale while one of them is deleted, and ignores those of other tenants`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -46,7 +46,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `holds up neither other items of the same request nor pending starts`(
+    func `blocks neither other items of the same request nor pending starts`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -60,7 +60,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `stops at a skip only what wants a success`(_ backEnd: BackEnd) async throws {
+    func `stops after a skip only the jobs that require a success`(_ backEnd: BackEnd) async throws
+    {
         let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"), as: .skipped)
         #expect(try await flow.due() == ["tidy"])
@@ -68,7 +69,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `takes a lost run for a failure`(_ backEnd: BackEnd) async throws {
+    func `treats a lost run as a failure`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.tick("a"))
         try await flow.take()
@@ -113,7 +114,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `passes over a paused job, and is backfilled as a whole`(_ backEnd: BackEnd) async throws {
+    func `skips a paused job, and is backfilled as a whole`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, [:])
         try await flow.put(diamond, paused: "c")
         try await flow.end(flow.tick("a"))
@@ -131,7 +132,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `holds a scheduled job for the newest instant, up to within`(
+    func `holds a scheduled job for the newest scheduled time until within expires`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)
@@ -149,7 +150,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `counts a run from before the jobs were tied`(_ backEnd: BackEnd) async throws {
+    func `counts a run from before the jobs were linked`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, ["a": [:], "pay": [:]])
         try await flow.end(flow.tick("a"))
         try await flow.put(pay)

@@ -20,7 +20,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is lost when the cursor is elsewhere, and then changes nothing`(
+    func `is lost if the cursor does not match, and then changes nothing`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -50,7 +50,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `in the store's future is early`(_ backEnd: BackEnd) async throws {
+    func `ahead of the store's clock is refused as early`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -62,7 +62,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that skips by a clock in the store's future is early`(_ backEnd: BackEnd) async throws {
+    func `that skips by a clock ahead of the store's is refused as early`(
+        _ backEnd: BackEnd
+    ) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -81,7 +83,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of a paused job starts nothing but may account for skips`(
+    func `of a paused job starts nothing but may record skips`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -102,7 +104,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of an unknown or deleted job finds it gone`(_ backEnd: BackEnd) async throws {
+    func `of an unknown or deleted job reports it as gone`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -112,7 +114,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `decides every item by itself`(_ backEnd: BackEnd) async throws {
+    func `decides each item independently`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let (good, gone) = (try await fixture.put("good"), try await fixture.put("gone"))
@@ -131,7 +133,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `sent again answers what it answered first`(_ backEnd: BackEnd) async throws {
+    func `that is resent returns its first response`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
@@ -163,7 +165,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that won everything is remembered as well`(_ backEnd: BackEnd) async throws {
+    func `that won all its items is also remembered`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let jobs = [try await fixture.put("a"), try await fixture.put("b")]
@@ -184,7 +186,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `raises the fence with every run, in every way it comes about`(
+    func `raises the fencing token with every run, whatever its cause`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -204,7 +206,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is seen by everybody at once`(_ backEnd: BackEnd) async throws {
+    func `is visible to all processes at once`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()

@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [RunState.failed, .lost])
-    func `has further attempts wait too, and no instant behind them`(
+    func `also delays retries, but no scheduled time behind them`(
         _ backEnd: BackEnd,
         state: RunState
     ) async throws {
@@ -56,13 +56,13 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not count a run that nobody began`(_ backEnd: BackEnd) async throws {
+    func `does not count a run that never began`(_ backEnd: BackEnd) async throws {
         let flow = try await fixture(backEnd, ending: .returned)
         #expect(try await starts(at: 71, flow).count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `lets a person start it, and counts from that end`(_ backEnd: BackEnd) async throws {
+    func `allows a manual start, and counts from its end`(_ backEnd: BackEnd) async throws {
         let flow = try await fixture(backEnd)
         try await flow.tick("a", minute: 2)
         _ = try await flow.fixture.store.addManualStart(
@@ -88,7 +88,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `has a backfill take turns with its schedule`(_ backEnd: BackEnd) async throws {
+    func `alternates a backfill with its schedule`(_ backEnd: BackEnd) async throws {
         let flow = try await fixture(backEnd)
         try await flow.backfill("a", [-120, -60])
         try await flow.tick("a", minute: 2)
@@ -102,7 +102,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `meets a precondition by the run that has made it skip`(_ backEnd: BackEnd) async throws {
+    func `meets a precondition with the run that caused the skip`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
@@ -121,7 +121,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [spec, ["schedule": "* * * * *", "serial": true]])
-    func `frees a retry once it is shortened or removed`(
+    func `releases a retry once the cooldown is shortened or removed`(
         _ backEnd: BackEnd,
         edited: Value
     ) async throws {
@@ -133,7 +133,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes by a shorter one from its next instant on`(_ backEnd: BackEnd) async throws {
+    func `applies a shorter cooldown from its next scheduled time`(_ backEnd: BackEnd) async throws
+    {
         var flow = try await fixture(backEnd, ["cooldown": "1d"])
         try await flow.tick("a", minute: 2)
         try await flow.put(["a": Self.spec])

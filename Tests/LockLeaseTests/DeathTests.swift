@@ -17,7 +17,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `is known to be gone at once, and its claims stay`() async throws {
+    func `is detected as gone at once, and its claims remain`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         let edit = ObjectEdit(
             key: StoreFixture.key("job"),
@@ -59,7 +59,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `inside a transaction leaves nothing of it and holds nobody up`() async throws {
+    func `inside a transaction rolls it back and blocks no other process`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         let before = try await store.identify()
         await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String] in

@@ -7,7 +7,7 @@ import Vocabulary
 /// The same calls to the model and to a back end, which must answer alike.
 @Suite struct `Random calls` {
     @Test(.tags(.randomized), arguments: BackEnd.real)
-    func `answer the same as the model does`(_ backEnd: BackEnd) async throws {
+    func `return the same results as the model`(_ backEnd: BackEnd) async throws {
         for seed: UInt64 in 1...12 {
             var pair = try Pair(seed: seed, backEnd)
             for step in 0..<250 {

@@ -106,7 +106,7 @@ import Vocabulary
         #expect(named.contains("CommonName of client") && named.contains("without a common name"))
     }
 
-    @Test func `is refused to a store of a newer release, and to what is no store`() async throws {
+    @Test func `is refused for a store of a newer release, and for foreign data`() async throws {
         let settings = try EtcdServer.share().settings()
         let gateway = EtcdGateway(settings, callTimeout: .seconds(5))
         let key = StoreKeys(prefix: settings.prefix).identity
@@ -121,7 +121,7 @@ import Vocabulary
         #expect(await use(settings) == "used")
     }
 
-    @Test func `finds damage and says where`() async throws {
+    @Test func `detects corruption and reports where`() async throws {
         let settings = try EtcdServer.share().settings()
         let store = EtcdLeaseStore(settings)
         let edit = ObjectEdit(

@@ -11,7 +11,7 @@ import Vocabulary
 /// Mutations that these have caught, each tried: a claim's request not remembered; the repetition
 /// decided afresh; a lost answer told as `unavailable`; an expiry without its nonce; further calls
 /// sent before the store was looked at.
-@Suite(.tags(.integration)) struct `A lost answer of etcd's` {
+@Suite(.tags(.integration)) struct `A lost response from etcd` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
     /// Behind the proxy; it never gives up waiting for an answer.
@@ -80,7 +80,8 @@ import Vocabulary
         _ = try await store.pulse()
     }
 
-    @Test func `that says there was no room is not believed: the claim was made`() async throws {
+    @Test func `that reports no space is not trusted, since the claim was committed`() async throws
+    {
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let items = [item(try await job("one"), at: 60)]
         clock.advance(by: .seconds(60))
@@ -98,7 +99,8 @@ import Vocabulary
         #expect(try await direct.runs(RunFilter()).count == 1)
     }
 
-    @Test func `between two writes of many timers is not told as if none was set`() async throws {
+    @Test func `between two writes of many timers is not reported as if none was set`() async throws
+    {
         let job = try await job()
         let changes = (0..<90).map {
             TimerChange(
@@ -127,7 +129,7 @@ import Vocabulary
         #expect(again.responses.count { $0.result == .created } == 45)
     }
 
-    @Test func `to a claim is found again under the same request, and the run is claimed once`()
+    @Test func `to a claim is recovered by its request id, and the run is claimed once`()
         async throws
     {
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
@@ -148,7 +150,7 @@ import Vocabulary
         )
     }
 
-    @Test func `to a finish, an edit or a pending start is the same when it is asked for again`()
+    @Test func `to a finish, an edit or a pending start is the same on a retry`()
         async throws
     {
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
@@ -193,7 +195,7 @@ import Vocabulary
         #expect(try await direct.pendingStarts(of: job.uid).count == 2)
     }
 
-    @Test func `that curl asks for again by itself changes no outcome`() async throws {
+    @Test func `that curl retries automatically changes no outcome`() async throws {
         let dead = try await direct.openSession(StoreFixture.node("dead"), term: .seconds(10))
         _ = try await store.identify()
         // Each is done the first time and found done the second time.
@@ -216,7 +218,7 @@ import Vocabulary
         #expect(proxy.done == 1)
     }
 
-    @Test func `that never comes holds up no renewal`() async throws {
+    @Test func `that never arrives blocks no renewal`() async throws {
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
         let items = [item(try await job(), at: 60)]
@@ -231,7 +233,7 @@ import Vocabulary
         #expect(beats.count == 20)
     }
 
-    @Test func `that never comes is given up at the limit of a call`() async throws {
+    @Test func `that never arrives ends at the call's timeout`() async throws {
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await job()
         clock.advance(by: .seconds(60))

@@ -64,7 +64,8 @@ import Vocabulary
         try await store.read([store.reservationRange]).responses[0].entries.count
     }
 
-    @Test func `an end is not decided anew for other chains, retries and edits`() async throws {
+    @Test func `an end is not recomputed because of other chains, retries and edits`() async throws
+    {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         let plain = try await flows.fixture.put("plain", policy: StoreFixture.policy(retries: 1))
         let ours = try await flows.tick("a")
@@ -78,7 +79,7 @@ import Vocabulary
         #expect(Set(try await flows.fixture.due().map(\.id)).count == 3)
     }
 
-    @Test func `of a batch only the chain is left out that somebody else has moved`() async throws {
+    @Test func `a batch omits only the chain that another process has changed`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         let ours = try await flows.tick("a") + flows.tick("x")
         await expectFailure(\.isUnavailable) {
@@ -91,7 +92,7 @@ import Vocabulary
         #expect(try await flows.due() == ["b", "y"])
     }
 
-    @Test func `a claim that was written in part answers the same from then on`() async throws {
+    @Test func `a partly written claim returns the same response from then on`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         flows.fixture.advance(to: 60)
         let items = try ["a", "x"].map {
@@ -114,7 +115,7 @@ import Vocabulary
         #expect(try await flows.fixture.other.claim(flows.session, id: id, items: items) == second)
     }
 
-    @Test func `a deletion of many jobs undoes no end that comes between`() async throws {
+    @Test func `a deletion of many jobs does not undo a concurrent end`() async throws {
         let names = (0..<100).map { "j\($0)" }
         let (flows, slow) = try await open(
             Dictionary(uniqueKeysWithValues: names.map { ($0, Self.first) })
@@ -180,7 +181,7 @@ import Vocabulary
         #expect(try await flows.skips(last.key.name) == [.paused])
     }
 
-    @Test func `two jobs do not both get the last place of their pool`() async throws {
+    @Test func `two jobs do not both get the last slot of their pool`() async throws {
         let member: Value = ["schedule": "* * * * *", "pool": "db"]
         let (flows, slow) = try await open(["a": member, "b": member])
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
@@ -200,7 +201,7 @@ import Vocabulary
         #expect(outcomes.flatMap(\.grants).isEmpty)
     }
 
-    @Test func `an end that has lost twice goes before all that comes later`() async throws {
+    @Test func `an end that has conflicted twice goes before all later writes`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 3)
         let fast = try #require(flows.fixture.store as? EtcdLeaseStore)
         let ours = try await flows.tick("a")
@@ -225,7 +226,7 @@ import Vocabulary
         #expect(try await reservations(in: fast) == 0)
     }
 
-    @Test func `the reservation of a dead process is taken away`() async throws {
+    @Test func `the reservation of a dead process is removed`() async throws {
         let (flows, _) = try await open(Self.pairs)
         let ours = try await flows.tick("a")
         var impatient = settings

@@ -10,7 +10,7 @@ import Vocabulary
         MonotonicInstant(sinceBoot: .milliseconds(Int64(seconds * 1_000)))
     }
 
-    @Test func `stays with the one that answers`() {
+    @Test func `stays with the one that responds`() {
         var choice = EndpointSelector(["a", "b", "c"], first: 1)
         for _ in 0..<3 { #expect(choice.next(at: at(0)).name == "b") }
         #expect(choice.next(at: at(0)).isKnown == false)
@@ -18,7 +18,7 @@ import Vocabulary
         #expect(choice.next(at: at(0)) == ("b", true))
     }
 
-    @Test func `goes on when one fails, and asks it again only after a rest`() {
+    @Test func `fails over, and retries the failed one only after a back-off`() {
         var choice = EndpointSelector(["a", "b"], first: 0)
         _ = choice.recordSuccess("a", cluster: 7)
         choice.recordFailure("a", at: at(0), jitter: 1)
@@ -29,7 +29,7 @@ import Vocabulary
         #expect(choice.next(at: at(1)) == ("b", false))
     }
 
-    @Test func `rests longer with each failure in a row, up to a bound`() {
+    @Test func `backs off longer with each consecutive failure, up to a limit`() {
         var choice = EndpointSelector(["a", "b"], first: 0)
         for _ in 0..<30 { choice.recordFailure("a", at: at(100), jitter: 1) }
         choice.recordFailure("b", at: at(100), jitter: 1)
@@ -42,7 +42,7 @@ import Vocabulary
         #expect(choice.next(at: at(105.1)).name == "a")
     }
 
-    @Test func `takes no answer of another cluster`() {
+    @Test func `rejects a response from another cluster`() {
         var choice = EndpointSelector(["a", "b"], first: 0)
         let answers = [
             choice.recordSuccess("a", cluster: 7), choice.recordSuccess("b", cluster: 8),
@@ -52,11 +52,11 @@ import Vocabulary
     }
 }
 
-@Suite struct `The witness of the gateway's clock` {
+@Suite struct `The check of the gateway's clock` {
     let date = Instant(unixSeconds: 1_800_000_000)
     let sent = MonotonicInstant(sinceBoot: .seconds(50))
 
-    @Test func `lets a clock be that is behind or barely ahead`() {
+    @Test func `accepts a clock that is behind or barely ahead`() {
         var witness = ServerClockBound()
         #expect(
             witness.bounded(date.advanced(by: .seconds(99)), at: sent)
@@ -69,7 +69,7 @@ import Vocabulary
         }
     }
 
-    @Test func `holds back a clock that is further ahead than the answer allows`() {
+    @Test func `caps a clock that is further ahead than the response allows`() {
         var witness = ServerClockBound()
         witness.record(date, ofRequestSentAt: sent)
         let later = sent.advanced(by: .seconds(10))
@@ -134,7 +134,7 @@ import Vocabulary
         ("etcd://h/rota?quota=-1", "in bytes"),
         ("http://u:secret@h/rota", "not an etcd:// URL"),
     ])
-    func `that cannot be read is told so, without its password`(url: String, part: String) {
+    func `that is invalid is reported without its password`(url: String, part: String) {
         do {
             _ = try EtcdSettings(url: url)
             Issue.record("\(url) was read")
@@ -149,7 +149,7 @@ import Vocabulary
 @Suite struct `Keys and values of the etcd store` {
     let keys = StoreKeys(prefix: "p")
 
-    @Test func `sort as what they stand for`() {
+    @Test func `sort in the order of the values that they encode`() {
         let numbers: [Int64] = [.min, -5, -1, 0, 1, 255, 256, .max]
         let instants = numbers.map {
             keys.skip(of: UID("u"), through: Instant(unixMilliseconds: $0))
@@ -162,7 +162,7 @@ import Vocabulary
         #expect(keys.due(PendingStartID(9), at: .epoch) < later)
     }
 
-    @Test func `are read back`() throws {
+    @Test func `round-trip`() throws {
         #expect(try keys.runID(of: keys.run(RunID("01ABC"))) == RunID("01ABC"))
         let (uid, rest) = try keys.jobAndRest(
             keys.closed(RunID("x"), of: UID("u")),
@@ -177,7 +177,7 @@ import Vocabulary
         }
     }
 
-    @Test func `take few bytes for small numbers and read all of them`() throws {
+    @Test func `encode small numbers in few bytes, and decode all numbers`() throws {
         var writer = ByteWriter()
         let numbers: [Int64] = [0, 1, -1, 63, -64, 64, 300, .max, .min]
         for number in numbers { writer.put(number) }
@@ -189,7 +189,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `that are cut or spoilt are refused or read as something, and never trap`() throws {
+    func `that are truncated or corrupt are refused or decoded, and never trap`() throws {
         let run = StoredRun(
             record: RunRecord(
                 id: RunID("r"),
@@ -235,7 +235,7 @@ import Vocabulary
         }
     }
 
-    @Test func `of a claim are cut by jobs and runs alone, so that a repetition is cut alike`() {
+    @Test func `of a claim are split only by jobs and runs, so that a retry is split alike`() {
         func item(_ job: Int, runs: Int) -> ClaimItem {
             ClaimItem(
                 job: UID("\(job)"),

@@ -12,7 +12,7 @@ import Vocabulary
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
 /// takeover; the version in an expiry; the head's in a commit; and that runs are
 /// remembered no longer than their job.
-@Suite(.tags(.integration)) struct `A write on its way` {
+@Suite(.tags(.integration)) struct `A write in flight` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
     /// Behind the proxy.
@@ -83,7 +83,7 @@ import Vocabulary
         return try await answer
     }
 
-    @Test func `claims nothing under a revision that is old by then`() async throws {
+    @Test func `claims nothing under a revision that has become stale`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         clock.advance(by: .seconds(60))
@@ -96,7 +96,7 @@ import Vocabulary
         #expect(try await fast.run(RunID("run")) == nil)
     }
 
-    @Test func `claims nothing by a calendar that is old by then`() async throws {
+    @Test func `claims nothing under a calendar that has become stale`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         let calendar = try await put("2", kind: .calendar)
@@ -109,7 +109,7 @@ import Vocabulary
         #expect(outcomes == [.stale(current: try #require(edited).revision)])
     }
 
-    @Test func `claims nothing for a session that has ended by then`() async throws {
+    @Test func `claims nothing for a session that has ended meanwhile`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1")
         clock.advance(by: .seconds(60))
@@ -126,7 +126,7 @@ import Vocabulary
     }
 
     @Test
-    func `claims no instant that somebody has by then, and the rest of its items all the same`()
+    func `skips a time that was claimed meanwhile, but claims its other items`()
         async throws
     {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
@@ -158,7 +158,7 @@ import Vocabulary
         #expect(views.map(\.beat) == [Beat(1), Beat(1)])
     }
 
-    @Test func `makes a late report of a run that was taken over by then`() async throws {
+    @Test func `becomes a late report if the run was taken over meanwhile`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let taker = try await fast.openSession(StoreFixture.node("b"), term: .seconds(10))
         let job = try await put("1", policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
@@ -185,7 +185,7 @@ import Vocabulary
         #expect(try await fast.pendingStarts(of: job.uid).isEmpty)
     }
 
-    @Test func `takes nothing over for a session that has ended by then`() async throws {
+    @Test func `takes nothing over for a session that has ended meanwhile`() async throws {
         let taker = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let dead = try await fast.openSession(StoreFixture.node("b"), term: .seconds(10))
         let job = try await put("1")
@@ -201,7 +201,7 @@ import Vocabulary
         #expect(try await fast.run(RunID("run"))?.state == .open)
     }
 
-    @Test func `overwrites no order to end a run`() async throws {
+    @Test func `overwrites no kill order`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1", policy: StoreFixture.policy(retries: 5))
         clock.advance(by: .seconds(60))
@@ -228,7 +228,7 @@ import Vocabulary
         #expect(try await slow.renew(session).kills.isEmpty)
     }
 
-    @Test func `goes by no memory of a run whose job was read anew since`() async throws {
+    @Test func `ignores a cached run whose job has been reloaded`() async throws {
         let session = try await slow.openSession(StoreFixture.node("a"), term: .seconds(10))
         let job = try await put("1", policy: StoreFixture.policy(retries: 5))
         clock.advance(by: .seconds(60))
@@ -251,7 +251,7 @@ import Vocabulary
         #expect(try await slow.renew(session).kills.isEmpty)
     }
 
-    @Test func `gives no number to two pending starts`() async throws {
+    @Test func `never gives two pending starts the same number`() async throws {
         let job = try await put("1", policy: StoreFixture.policy(.allow(limit: nil)))
         let edit = ObjectEdit(
             key: StoreFixture.key("other"),
@@ -273,7 +273,7 @@ import Vocabulary
         #expect(try await fast.dueStarts(perJob: 10).map(\.id) == ids.sorted())
     }
 
-    @Test func `expires no session that has renewed by then`() async throws {
+    @Test func `expires no session that was renewed meanwhile`() async throws {
         let session = try await fast.openSession(StoreFixture.node("a"), term: .seconds(10))
         let isExpired = try await race({
             try await $0.expire(session, observed: Beat(0))

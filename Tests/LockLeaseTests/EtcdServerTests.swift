@@ -85,7 +85,7 @@ import Vocabulary
         return grants
     }
 
-    @Test func `that is killed again and again loses no claim and makes none twice`() async throws {
+    @Test func `that is killed repeatedly loses no claim and duplicates none`() async throws {
         let server = try await EtcdServer()
         let clock = ManualClock(at: StoreFixture.start)
         var settings = server.settings()
@@ -117,7 +117,7 @@ import Vocabulary
         #expect(try await stores[0].runs(filter).count == count)
     }
 
-    @Test func `that is away is told as such, and is used again once it was looked at`()
+    @Test func `that is down is reported as unavailable, and verified before it is used again`()
         async throws
     {
         let server = try await EtcdServer()
@@ -137,7 +137,7 @@ import Vocabulary
         #expect(try await store.object(job.key) == job)
     }
 
-    @Test func `that was taken back to an older state is refused`() async throws {
+    @Test func `that was restored to an older state is refused`() async throws {
         let server = try await EtcdServer()
         let store = EtcdLeaseStore(server.settings())
         let witnessed = WitnessedStore(store, witness: HistoryWitness())
@@ -193,7 +193,7 @@ import Vocabulary
         #expect(try await store.count(moved: .timers) < timers.count)
     }
 
-    @Test func `that is full says so, and warns before`() async throws {
+    @Test func `that is full reports it, and warns beforehand`() async throws {
         let server = try await EtcdServer(flags: ["--quota-backend-bytes=8388608"])
         var settings = server.settings()
         settings.quotaBytes = 8 << 20
@@ -224,7 +224,7 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) }.contains("full"))
     }
 
-    @Test func `takes no commit that is larger than its requests may be, and all else after it`()
+    @Test func `refuses a commit above its request limit, and accepts later ones`()
         async throws
     {
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
@@ -236,7 +236,7 @@ import Vocabulary
         #expect(try await put(store, id: "2").version == Version(1))
     }
 
-    @Test func `takes hundreds of jobs in one commit, and gives them back page by page`()
+    @Test func `commits hundreds of jobs at once, and lists them page by page`()
         async throws
     {
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
@@ -265,7 +265,7 @@ import Vocabulary
 
     // MARK: Others
 
-    @Test func `of another cluster is told from the one before`() async throws {
+    @Test func `of another cluster is distinguished from the previous one`() async throws {
         let one = try await EtcdServer()
         let two = try await EtcdServer()
         var settings = one.settings()
@@ -309,8 +309,7 @@ import Vocabulary
 
     // MARK: Pulses
 
-    @Test func `tells at once when something moves, and in the end when nothing does`() async throws
-    {
+    @Test func `notifies at once of a change, and times out without one`() async throws {
         let settings = try EtcdServer.share().settings()
         let (store, other) = (EtcdLeaseStore(settings), EtcdLeaseStore(settings))
         _ = try await put(store)

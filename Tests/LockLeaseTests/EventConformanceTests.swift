@@ -6,7 +6,7 @@ import Vocabulary
 /// The feed of what became of runs, the same on every store.
 @Suite struct `Events` {
     @Test(arguments: BackEnd.allCases)
-    func `tell of each run when it is claimed and when it has ended`(
+    func `report each run when it is claimed and when it ends`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -39,7 +39,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `tell of skips, of lost runs, and of nothing that was refused`(
+    func `report skips and lost runs, but nothing that was refused`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -66,7 +66,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [3, 20])
-    func `tell of what a claim of many jobs has won, and not of what it has lost`(
+    func `report the items that a claim of many jobs won, not those it lost`(
         _ backEnd: BackEnd,
         count: Int
     ) async throws {
@@ -94,7 +94,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `end for followers of a history that somebody has accepted`(
+    func `end for watchers when a restored history is accepted`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -111,7 +111,7 @@ import Vocabulary
 
     /// etcd's own history is compacted by etcd's own clock.
     @Test(arguments: BackEnd.allCases.filter { $0 != .etcd })
-    func `are kept for a while, and say when something is missing`(
+    func `are retained for a while, and gaps are reported`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `The last failure of a job` {
     @Test(arguments: BackEnd.allCases)
-    func `is found behind all runs of others, until the job has ended better`(
+    func `is found behind other jobs' runs, until a better outcome follows`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

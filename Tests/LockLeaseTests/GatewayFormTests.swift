@@ -6,7 +6,7 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct `A request to the gateway` {
-    @Test func `says each condition and step in the gateway's words`() {
+    @Test func `encodes each condition and step in the gateway's format`() {
         let (a, b) = (EtcdKey("a"), EtcdKey("b"))
         let transaction = EtcdTransaction(
             conditions: [
@@ -44,7 +44,7 @@ import Vocabulary
         )
     }
 
-    @Test func `keeps what people chose inside its quotes`() {
+    @Test func `escapes user-supplied text`() {
         var writer = GatewayWriter()
         writer.write(text: "a\"b\\c\nd")
         #expect(String(decoding: writer.bytes, as: UTF8.self) == #""a\"b\\c\u000ad""#)
@@ -75,7 +75,7 @@ import Vocabulary
         return steps.count + (inner.max() ?? 0)
     }
 
-    @Test func `ends a prefix behind all that begins with it`() {
+    @Test func `ends a prefix range after all keys with that prefix`() {
         #expect(EtcdKey("a/").prefixEnd == Array("a0".utf8))
         #expect(EtcdKey([1, 0xFF, 0xFF]).prefixEnd == [2])
         #expect(EtcdKey([0xFF]).prefixEnd == [0])
@@ -83,13 +83,15 @@ import Vocabulary
 }
 
 /// Answers as Debian 12's etcd 3.4.23 has given them, byte for byte.
-@Suite struct `An answer of the gateway` {
+@Suite struct `A response of the gateway` {
     private func transaction(_ text: String) throws -> TransactionResponse {
         var scanner = GatewayScanner(Array(text.utf8))
         return try scanner.transactionResponse()
     }
 
-    @Test func `is read whole, numbers in quotes and nested answers with empty headers`() throws {
+    @Test func `is parsed fully, with quoted numbers and nested responses with empty headers`()
+        throws
+    {
         let answer = try transaction(
             #"""
             {"header":{"cluster_id":"17762489045243239274","member_id":"2461139851905398344",\#
@@ -133,7 +135,7 @@ import Vocabulary
         )
     }
 
-    @Test func `may hold members, spaces and forms of numbers that nobody asked for`() throws {
+    @Test func `may contain unknown fields, whitespace and other number formats`() throws {
         let answer = try transaction(
             #"{ "x" : [1, {"y": [null, "a\"b", {}]}, true], "header" : {"revision": 12, "#
                 + #""cluster_id": "7"} , "succeeded" :true}"#
@@ -149,7 +151,7 @@ import Vocabulary
         #"{"a":"\"#, #"{"responses":[{"response_range":{"kvs":[{"key":"YR==="}]}}]}"#,
         #"{"header":{"revision":"-"}}"#, "{\"a\":}", "{\"a\":,}",
     ])
-    func `that is none of etcd's is refused and never traps`(text: String) {
+    func `that is not from etcd is refused and never traps`(text: String) {
         #expect(throws: GatewayParseError.self) { try transaction(text) }
     }
 
@@ -157,13 +159,13 @@ import Vocabulary
         #expect(try transaction(#"{"succeeded":true}x{"#).isSuccess)
     }
 
-    @Test func `may not nest without end`() {
+    @Test func `has a nesting limit`() {
         let deep = String(repeating: #"{"a":["#, count: 100_000)
         #expect(throws: GatewayParseError.self) { try transaction(deep) }
     }
 
     @Test(.tags(.randomized))
-    func `cut or spoilt at any place traps nowhere`() throws {
+    func `that is truncated or corrupt at any position never traps`() throws {
         let whole =
             Array(
                 #"{"header":{"cluster_id":"1","revision":"3"},"succeeded":true,"responses":[{"#.utf8
@@ -204,12 +206,15 @@ import Vocabulary
         ("etcdserver: requested lease not found", .noSuchLease),
         ("etcdserver: mvcc: required revision has been compacted", .compacted),
     ])
-    func `with an error tells what may have happened`(message: String, error: GatewayError) {
+    func `with an error says whether the request may have taken effect`(
+        message: String,
+        error: GatewayError
+    ) {
         let body = Array(#"{"error":"\#(message)","message":"\#(message)","code":8}"#.utf8)
         #expect(GatewayError(status: 503, body: body, from: "h") == error)
     }
 
-    @Test func `that is no etcd's at all is named, and counts as lost if it may have been done`() {
+    @Test func `from another server is reported, and counts as lost if it may have taken effect`() {
         let stranger = GatewayError(status: 404, body: Array("Not Found\n".utf8), from: "h:1")
         #expect(
             StoreError(stranger).description
@@ -241,7 +246,7 @@ import Vocabulary
 }
 
 @Suite struct `Base64` {
-    @Test func `of any bytes reads back`() {
+    @Test func `round-trips arbitrary bytes`() {
         var random = SeededGenerator(seed: 1)
         for length in 0..<200 {
             let bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &random) }
@@ -255,7 +260,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["A", "AB", "ABC", "AB=C", "A===", "====", "AB C", "AB\u{80}=", "AAAA="])
-    func `that is broken is refused`(text: String) {
+    func `that is malformed is refused`(text: String) {
         #expect(Base64Codec.bytes(Array(text.utf8)[...]) == nil)
     }
 }

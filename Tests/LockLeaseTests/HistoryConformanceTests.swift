@@ -5,7 +5,7 @@ import Vocabulary
 /// What accepting a restored store does, the same in every back end.
 @Suite struct `An accepted history` {
     @Test(arguments: BackEnd.allCases)
-    func `begins an epoch that copies have to read afresh`(_ backEnd: BackEnd) async throws {
+    func `begins an epoch that replicas have to reload`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let old = try await fixture.put()
         let before = try await fixture.store.identify()
@@ -56,7 +56,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gives out no number that the lost part may have given out`(
+    func `reuses no number that the lost history may have issued`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 /// A store that is taken back to what it was, as a restored file or a lost tail would.
-@Suite struct `A store that went back` {
+@Suite struct `A store that was rolled back` {
     let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
     let witness = HistoryWitness()
@@ -45,7 +45,7 @@ import Vocabulary
         )
     }
 
-    @Test func `claims nothing again, though only claims were forgotten`() async throws {
+    @Test func `allows no repeated claim, even if only claims were lost`() async throws {
         let job = try await put("job", id: "1")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
@@ -72,7 +72,7 @@ import Vocabulary
         #expect(try await store.object(job.key) == job)
     }
 
-    @Test func `is not suspected because a claim that was answered is sent again`() async throws {
+    @Test func `is not suspected when an answered claim is resent`() async throws {
         let job = try await put("job", id: "1")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
@@ -87,7 +87,7 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) } == nil)
     }
 
-    @Test func `is noticed though nothing but its very last claim was forgotten`() async throws {
+    @Test func `is detected even if only its last claim was lost`() async throws {
         let job = try await put("job", id: "1")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
@@ -103,7 +103,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is no alarm when a claim was sent twice, because its answer was lost`()
+    @Test func `is not suspected when a claim is resent after a lost response`()
         async throws
     {
         let job = try await put("job", id: "1")
@@ -141,7 +141,7 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) } != nil)
     }
 
-    @Test func `and was found out by a renewal works again once anybody has accepted it`()
+    @Test func `and detected by a renewal works again once any member accepts it`()
         async throws
     {
         try await restoreAndDetect()
@@ -150,7 +150,7 @@ import Vocabulary
         _ = try await put("job", id: "2")
     }
 
-    @Test func `and has counted past what was seen works again only once it is accepted`()
+    @Test func `and has advanced past the last seen position still has to be accepted`()
         async throws
     {
         try await restoreAndDetect()
@@ -162,7 +162,7 @@ import Vocabulary
         _ = try await put("job", id: "2")
     }
 
-    @Test func `is noticed by a witness that was restarted`() async throws {
+    @Test func `is detected by a witness that was restarted`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/history"
         let first = WitnessedStore(model, witness: HistoryWitness(path: path))
@@ -180,7 +180,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is told from another store altogether`() async throws {
+    @Test func `is distinguished from an entirely different store`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/history"
         _ = try await WitnessedStore(model, witness: HistoryWitness(path: path)).identify()
@@ -212,7 +212,7 @@ import Vocabulary
     }
 }
 
-@Suite struct `A mark of history` {
+@Suite struct `A history mark` {
     let mark = HistoryCheckpoint(
         storeID: "s",
         revision: Revision(epoch: 2, sequence: 9),
@@ -227,13 +227,13 @@ import Vocabulary
         )
     }
 
-    @Test func `lets pass what went on, and what began a later epoch`() {
+    @Test func `accepts a history that has advanced or begun a later epoch`() {
         for later in [mark, mark(2, 9, 51), mark(2, 10, 51), mark(3, 1, 2)] {
             #expect(throws: Never.self) { try mark.check(later) }
         }
     }
 
-    @Test func `refuses a list or a count that went back, and an older epoch`() {
+    @Test func `refuses a lower revision or write count, and an older epoch`() {
         for earlier in [mark(2, 8, 51), mark(2, 9, 49), mark(1, 30, 90)] {
             #expect(throws: StoreError.historyRegressed(seen: mark, found: earlier)) {
                 try mark.check(earlier)
@@ -241,7 +241,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is read back from its text, and from nothing else`() {
+    @Test func `round-trips through its text, and rejects other text`() {
         #expect(HistoryCheckpoint("s 2.9 50\n") == mark)
         #expect(mark.description == "s 2.9 50")
         for text in ["", "s", "s 2 50", "s 2.9", "s 2.9 50 1", "s 2.9 many"] {

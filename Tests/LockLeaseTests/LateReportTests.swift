@@ -26,8 +26,10 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, ["lost", "retry(1)"])
-    func `lets the chain go on with its results`(_ backEnd: BackEnd, nodeLoss: String) async throws
-    {
+    func `lets the chain continue with its results`(
+        _ backEnd: BackEnd,
+        nodeLoss: String
+    ) async throws {
         let flow = try await FlowFixture(
             backEnd,
             ["a": ["node_loss": .string(nodeLoss)], "b": ["after": "a"]]

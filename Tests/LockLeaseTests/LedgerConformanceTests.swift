@@ -19,7 +19,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is written whole or not at all, read in order, and expires`(
+    func `is written atomically, read in order, and expires`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -38,7 +38,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `tells of a call exactly if the call has changed something`(
+    func `records a call if and only if the call changed something`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -97,7 +97,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.real)
-    func `loses no entry of writers that race`(_ backEnd: BackEnd) async throws {
+    func `loses no entry under concurrent writers`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         try await withThrowingDiscardingTaskGroup { group in
             for store in [fixture.store, fixture.other] {
@@ -108,7 +108,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `counts each run once, whoever adds up`(_ backEnd: BackEnd) async throws {
+    func `counts each run once, whichever process aggregates`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let (session, job) = (try await fixture.session(), try await fixture.put())
         try await fixture.store.addUpRuns()

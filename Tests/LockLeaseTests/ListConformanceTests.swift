@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-@Suite struct `The list` {
+@Suite struct `The job list` {
     @Test(arguments: BackEnd.allCases)
     func `takes one revision per commit and chains them`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -28,7 +28,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `refuses an edit of another version, and all that came with it`(
+    func `refuses an edit of another version, with the rest of its commit`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -62,7 +62,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `refuses to make what is there and to delete what is not`(
+    func `refuses to create an existing object or delete a missing one`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -95,7 +95,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps a tombstone, and counts on when the name returns`(
+    func `keeps a tombstone, and continues its versions when the name is reused`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -121,7 +121,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is handed out in key order, page by page`(_ backEnd: BackEnd) async throws {
+    func `is listed in key order, page by page`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         for name in ["c", "a", "d", "b"] { _ = try await fixture.put(name) }
         try await fixture.delete("b")
@@ -135,7 +135,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `says so when its history no longer goes back far enough`(
+    func `reports when its history no longer goes back far enough`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -14,7 +14,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `forbidden skips a run while another is open`(_ backEnd: BackEnd) async throws {
+    func `forbid skips a run while another is open`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
@@ -29,7 +29,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `queued lets as many times wait as the claim allows, in order`(
+    func `queue lets as many times wait as the claim allows, in order`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -49,7 +49,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `forbidden lets the missed runs of one claim follow each other`(
+    func `forbid runs the missed times of one claim one after another`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -70,7 +70,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `forbidden skips missed runs that an older run is in the way of`(
+    func `forbid skips missed runs that an older run blocks`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -88,7 +88,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `queued lets one run wait and skips further ones`(_ backEnd: BackEnd) async throws {
+    func `queue lets one run wait and skips further ones`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
@@ -119,7 +119,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `queued loses no missed run`(_ backEnd: BackEnd) async throws {
+    func `queue loses no missed run`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
@@ -139,7 +139,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `replacing kills the old run and keeps only the newest waiting`(
+    func `replace kills the old run and keeps only the newest waiting`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -170,7 +170,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `replacing runs only the newest of several missed`(_ backEnd: BackEnd) async throws {
+    func `replace runs only the newest of several missed times`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.replace))
@@ -183,7 +183,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `allowed up to a limit skips beyond it`(_ backEnd: BackEnd) async throws {
+    func `allow with a limit skips runs beyond it`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: 2)))
@@ -194,7 +194,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `allowed without a limit starts everything`(_ backEnd: BackEnd) async throws {
+    func `allow without a limit starts everything`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))

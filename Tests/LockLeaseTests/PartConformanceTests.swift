@@ -2,8 +2,8 @@ import LockLease
 import Testing
 import Vocabulary
 
-@Suite struct `Parts and pools` {
-    @Test func `parts that are taken back make no room for further ones`() async throws {
+@Suite struct `Shards and pools` {
+    @Test func `cancelled shards make no room for further ones`() async throws {
         let flow = try await FlowFixture(.sqlite, ["a": ["shards": 300]])
         try await flow.tick("a")
         let part = try await flow.fixture.due()[0]
@@ -12,7 +12,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `all parts end before the job has, and a failed one goes again alone`(
+    func `a job ends after all its shards, and a failed shard is retried alone`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(
@@ -35,7 +35,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `the end of the last part says how the instant has gone`(_ backEnd: BackEnd) async throws {
+    func `the end of the last shard gives the outcome of the scheduled time`(
+        _ backEnd: BackEnd
+    ) async throws {
         let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a", "shards": 3, "retries": 1]]
@@ -56,7 +58,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `one claim writes a part for each of 50 nodes, and each waits for its own`(
+    func `one claim writes a shard for each of 50 nodes, and each waits for its node`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(
@@ -77,7 +79,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a pool gives its place to the highest priority, unless nobody takes that`(
+    func `a pool gives its slot to the highest priority, unless no node claims that`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(
@@ -102,7 +104,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a pool keeps its place only once for a start that nobody takes`(
+    func `a pool reserves its slot only once for a start that no node claims`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(

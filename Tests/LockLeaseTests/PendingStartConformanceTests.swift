@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `A pending start` {
     @Test(arguments: BackEnd.allCases)
-    func `by hand is written once per request`(_ backEnd: BackEnd) async throws {
+    func `that is manual is written once per request`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `by hand names an instant of its own`(_ backEnd: BackEnd) async throws {
+    func `that is manual has its own scheduled time`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
         var instants: Set<Instant> = []
@@ -43,7 +43,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `waits in sight of whoever asks for its job, due or not`(_ backEnd: BackEnd) async throws {
+    func `is listed for its job, whether due or not`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: 1)))
@@ -80,7 +80,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `can be taken back until somebody claims it`(_ backEnd: BackEnd) async throws {
+    func `can be cancelled until a node claims it`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
@@ -137,7 +137,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `by hand is refused while a run forbids it`(_ backEnd: BackEnd) async throws {
+    func `that is manual is refused while a run forbids it`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
@@ -155,7 +155,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `by hand waits under queue and kills under replace`(_ backEnd: BackEnd) async throws {
+    func `that is manual waits under queue and kills under replace`(_ backEnd: BackEnd) async throws
+    {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let queue = try await fixture.put("queue", policy: StoreFixture.policy(.queue))
@@ -178,7 +179,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `starts a paused job only if it came by hand`(_ backEnd: BackEnd) async throws {
+    func `starts a paused job only if it is manual`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(retries: 1))
@@ -230,7 +231,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes with its job`(_ backEnd: BackEnd) async throws {
+    func `is deleted with its job`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -260,7 +261,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is listed behind a backlog that the store sees no reason for`(
+    func `is listed behind a backlog for which the store knows no cause`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

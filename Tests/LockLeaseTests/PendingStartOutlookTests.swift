@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite struct StartOutlookTests {
     @Test(arguments: BackEnd.allCases)
-    func `a pending start is in one answer or the other, although the clock moves on`(
+    func `a pending start is in one of the two responses, although the clock advances`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a running job that leaves its pool moves the pulse`(_ backEnd: BackEnd) async throws {
+    func `a running job that leaves its pool changes the pulse`(_ backEnd: BackEnd) async throws {
         var flows = try await FlowFixture(backEnd, ["a": ["schedule": "* * * * *", "pool": "db"]])
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
         try await flows.fixture.store.post([PoolLimit.write(1, for: pool)])

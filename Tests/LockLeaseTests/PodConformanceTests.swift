@@ -59,7 +59,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps its place and its retries while nodes change`(_ backEnd: BackEnd) async throws {
+    func `keeps its slot and its retries while nodes change`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec.with(["retries": 1]), "b": ["after": "a"]]
@@ -78,7 +78,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, ["paused", "edited", "deleted"])
-    func `is taken over whatever becomes of its job`(_ backEnd: BackEnd, fate: String) async throws
+    func `is taken over whatever happens to its job`(_ backEnd: BackEnd, fate: String) async throws
     {
         var flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let first = try await flow.tick("a")
@@ -91,7 +91,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `stays one part of its instant`(_ backEnd: BackEnd) async throws {
+    func `remains one shard of its scheduled time`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(
             backEnd,
             ["a": Self.spec.with(["shards": 2]), "b": ["after": "a"]]
@@ -124,7 +124,10 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `is given up, watched or not`(_ backEnd: BackEnd, isLeft: Bool) async throws {
+    func `can be abandoned, whether or not a node watches it`(
+        _ backEnd: BackEnd,
+        isLeft: Bool
+    ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let run = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([run], as: .returned) }

@@ -73,8 +73,10 @@ struct PostgresFlowLockTests {
     @Test(arguments: [
         ("SELECT pg_current_xact_id()", 1), ("INSERT INTO event(at, body) VALUES(0, '')", 0),
     ])
-    func `only a writer of events holds up their feed`(statement: String, visible: Int) async throws
-    {
+    func `only a writer of events blocks the event feed`(
+        statement: String,
+        visible: Int
+    ) async throws {
         let store = flows.fixture.store
         let head = try await store.eventHead()
         try hold([Step(statement)])
@@ -84,13 +86,13 @@ struct PostgresFlowLockTests {
         #expect(try await store.events(after: head, limit: 10)?.count == 1)
     }
 
-    @Test func `another tenant's commit holds up no chain`() async throws {
+    @Test func `another tenant's commit blocks no chain`() async throws {
         try hold(await locks(of: "shop"))
         try await flows.end(flows.tick("a"), by: flows.fixture.store, in: .flows(tenant: "default"))
         #expect(try await flows.due() == ["b"])
     }
 
-    @Test func `a chain that waits for its tenant holds up no plain job of its process`()
+    @Test func `a chain that waits for its tenant blocks no plain job of its process`()
         async throws
     {
         let grants = try await flows.tick("a")
@@ -113,7 +115,7 @@ struct PostgresFlowLockTests {
         try await endWaiting(grants, in: lane)
     }
 
-    @Test func `a commit of a member of 0.2.0 holds up every chain`() async throws {
+    @Test func `a commit of a member of 0.2.0 blocks every chain`() async throws {
         let grants = try await flows.tick("a")
         _ = try await postgres.other.identify()
         try hold([

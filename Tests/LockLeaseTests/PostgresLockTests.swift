@@ -15,7 +15,7 @@ import Vocabulary
     private let soon = PostgresFixture.soon
 
     @Test(.tags(.integration))
-    func `are told who stopped in the middle of a transaction, and then go on`() async throws {
+    func `are told which one stalled inside a transaction, and then continue`() async throws {
         let fixture = try PostgresFixture { $0.lockTimeout = .milliseconds(300) }
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -46,7 +46,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `hear of no event before those that got their numbers earlier`() async throws {
+    func `receive events in the order of their numbers`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -75,7 +75,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `try again after a deadlock, which nobody hears of`() async throws {
+    func `retry after a deadlock without reporting an error`() async throws {
         let fixture = try PostgresFixture {
             $0.lockTimeout = .deadline
             $0.callTimeout = .deadline
@@ -123,7 +123,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `claim by no calendar that an edit has changed already`() async throws {
+    func `never claim under a calendar that has already been edited`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         let key = ObjectKey(tenant: "default", kind: .calendar, name: "c")
@@ -204,7 +204,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `notice whatever another one did to a job they remember`() async throws {
+    func `notice every change by another process to a cached job`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid, retries: 1))
         fixture.clock.advance(by: .seconds(3_600))
@@ -246,7 +246,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `end no run by what they knew of it before somebody killed it`() async throws {
+    func `do not end a run from state that was cached before a kill`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 1))
         fixture.clock.advance(by: .seconds(3_600))
@@ -286,7 +286,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `move the turn of a job with whatever of it they change`() async throws {
+    func `advance a job's turn counter with every change to the job`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -320,7 +320,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `win every instant exactly once, under growing fences, beside edits and kills`()
+    func `win each scheduled time once, with growing fences, amid edits and kills`()
         async throws
     {
         let url = try PostgresServer.freshURL()
@@ -395,7 +395,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `close a session that leaves very much behind`() async throws {
+    func `close a session that has very many open runs`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put(
             policy: StoreFixture.policy(.allow(limit: nil), nodeLoss: .retry(limit: 1))

@@ -10,9 +10,9 @@ import Vocabulary
 /// What these catch, each tried by breaking it: an unknown outcome taken for a failure, or resolved
 /// by a read or under a new request id; a connection used again before somebody has looked at who
 /// answers; a transaction that goes on on another connection than it began on.
-@Suite struct `An answer lost on the way` {
+@Suite struct `A response lost in transit` {
     @Test(.tags(.integration))
-    func `of a claim is found out by sending the same claim again`() async throws {
+    func `to a claim is recovered by resending the claim`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -48,7 +48,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `that was a question lost on the way is one as well`() async throws {
+    func `is handled the same if the request was lost instead`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -74,7 +74,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `before anything was to be committed is no doubt`() async throws {
+    func `before any commit leaves no unknown outcome`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -93,7 +93,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `of a finish, a pending start, a kill or an edit is found out in the same way`()
+    func `to a finish, a pending start, a kill or an edit is also recovered by resending`()
         async throws
     {
         let fixture = try PostgresFixture()
@@ -146,7 +146,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `of a renewal costs nothing but the beat`() async throws {
+    func `to a renewal costs only that heartbeat`() async throws {
         let fixture = try PostgresFixture()
         let session = try await fixture.store.openSession(
             StoreFixture.node("a"),
@@ -163,7 +163,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `never makes two of one, whatever is lost how often`() async throws {
+    func `never causes a duplicate, whatever is lost and how often`() async throws {
         let fixture = try PostgresFixture()
         let jobs = [try await fixture.put("a"), try await fixture.put("b")]
         fixture.clock.advance(by: .seconds(3_600))

@@ -53,7 +53,7 @@ import Vocabulary
         _ = try await fixture.other.pulse()
     }
 
-    @Test(.tags(.integration)) func `is made by whoever comes first, also all at once`()
+    @Test(.tags(.integration)) func `is created by the first process, even if all start at once`()
         async throws
     {
         let stores = try (0..<6).map { _ in try PostgresLeaseStore(url: url) }
@@ -67,7 +67,7 @@ import Vocabulary
         #expect(try await again.identify().id == ids.first)
     }
 
-    @Test(.tags(.integration)) func `that holds somebody else's tables is left as it is`()
+    @Test(.tags(.integration)) func `that holds foreign tables is left untouched`()
         async throws
     {
         let admin = try PostgresFixture.connection(to: url)
@@ -82,7 +82,7 @@ import Vocabulary
         #expect(try admin.run([.once(tables)], until: soon)[0].first?.integer(0) == 1)
     }
 
-    @Test(.tags(.integration)) func `of a newer release is left as it is`() async throws {
+    @Test(.tags(.integration)) func `of a newer release is left untouched`() async throws {
         let store = try PostgresLeaseStore(url: url)
         _ = try await store.identify()
         let admin = try PostgresFixture.connection(to: url)
@@ -92,7 +92,9 @@ import Vocabulary
         #expect(error?.description.contains("Run the newer release") == true)
     }
 
-    @Test(.tags(.integration)) func `may be all that its user is allowed`() async throws {
+    @Test(.tags(.integration)) func `works for a user with privileges on that schema only`()
+        async throws
+    {
         let admin = try PostgresFixture.connection(to: url)
         try admin.execute(
             """
@@ -116,7 +118,9 @@ import Vocabulary
         #expect(try await fixture.other.examine().isEmpty)
     }
 
-    @Test(.tags(.integration)) func `that may not be made says what to grant`() async throws {
+    @Test(.tags(.integration)) func `that cannot be created names the privilege to grant`()
+        async throws
+    {
         let admin = try PostgresFixture.connection(to: url)
         try admin.execute("CREATE ROLE \(schema) LOGIN PASSWORD 'plain'", until: soon)
         let place = try #require(url.split(separator: "@").last)
@@ -144,7 +148,7 @@ import Vocabulary
         ("postgres://u:s3cret@h:port/db?x=1", "in the postgres:// URL"),
         ("postgres://u:s3cret@[::1/db", "in the postgres:// URL"),
     ])
-    func `is named by a setting that makes sense`(text: String, reason: String) throws {
+    func `is named by a valid setting`(text: String, reason: String) throws {
         let error = try #require(throws: StoreError.self) { try PostgresLeaseStore(url: text) }
         #expect(error.isIncompatible)
         #expect(error.description.contains(reason), "\(error)")
@@ -152,7 +156,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `tells those who wait that something has moved`() async throws {
+    func `notifies waiting processes of a change`() async throws {
         // Without a notification, each of these waits would hang; a pooler passes none on.
         let fixture = try PostgresFixture {
             if !PostgresServer.isPooled { $0.pulseInterval = .forever }

@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `is down is away at once, and looked at when it is back`() async throws {
+    func `is down is reported as unavailable at once, and verified when it is back`() async throws {
         // A call that waited for its limit would hang.
         let fixture = try PostgresFixture(on: url) {
             // A pooler makes its clients wait for a server.
@@ -49,7 +49,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `is killed again and again forgets nothing that it acknowledged`() async throws {
+    func `is killed repeatedly loses nothing that it acknowledged`() async throws {
         let fixture = try PostgresFixture(on: url)
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(36_000))
@@ -98,7 +98,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `was restored from yesterday is refused until somebody accepts that`() async throws {
+    func `was restored from an old backup is refused until the restore is accepted`() async throws {
         let fixture = try PostgresFixture(on: url)
         let store = WitnessedStore(fixture.other, witness: HistoryWitness())
         let job = try await fixture.put()
@@ -133,7 +133,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `waits for a standby in vain has not answered yet`() async throws {
+    func `waits for a missing standby has not yet confirmed the commit`() async throws {
         let fixture = try PostgresFixture(on: url) { $0.callTimeout = .deadline }
         let job = try await fixture.put()
         fixture.clock.advance(by: .seconds(3_600))
@@ -198,7 +198,7 @@ import Vocabulary
     }
 
     @Test(.tags(.integration))
-    func `does not sync its files, or takes no writes, is refused by name`() async throws {
+    func `has fsync off, or is read-only, is refused with the reason`() async throws {
         let admin = try PostgresFixture.connection(to: url)
         func set(_ sql: String) throws {
             _ = try admin.run([.once("ALTER SYSTEM SET \(sql)")], until: PostgresFixture.soon)

@@ -126,7 +126,7 @@ struct PostgresTimerBatchTests {
         #expect(outcomes == [.success(1), .success(0), .failure(.sessionLost), .success(1)])
     }
 
-    @Test func `jobs get the places of their pool in the order in which they asked`() async throws {
+    @Test func `jobs get the slots of their pool in request order`() async throws {
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
         try await server.other.post([PoolLimit.write(3, for: pool)])
         for name in ["p", "q"] { try await set([0, 0, 0, 0], of: name) }
@@ -168,7 +168,7 @@ struct PostgresTimerBatchTests {
         #expect(try commits(of: .running) == 2)
     }
 
-    @Test func `a claim that its share of the bytes cuts short is repeated at once`() async throws {
+    @Test func `a claim that is truncated by its byte limit is repeated at once`() async throws {
         try await set([0, 0, 0, 0, 0, 0], of: "a", payload: String(repeating: "x", count: 60_000))
         try await set([0], of: "b")
         let outcomes = try await execute(names.map { try claim($0) }).map { try $0.get() }
@@ -176,7 +176,7 @@ struct PostgresTimerBatchTests {
         #expect(outcomes.map(\.next) == [StoreFixture.start, nil, nil])
     }
 
-    @Test func `a job with large timers has its commits to itself`() async throws {
+    @Test func `a job with large timers gets separate commits`() async throws {
         try await set([0], of: "a", payload: String(repeating: "x", count: 100_000))
         for name in ["b", "c"] { try await set([0], of: name) }
         let claimed = await execute(try names.map { try claim($0) })

@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `A tenant's quota` {
     @Test(arguments: BackEnd.allCases)
-    func `counts runs from before it, and has room again when one ends or is lost`(
+    func `counts runs that predate it, and frees room when one ends or is lost`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -49,7 +49,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is filled and not exceeded by nodes that race, or ask twice`(
+    func `is filled but not exceeded by concurrent or repeated claims`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

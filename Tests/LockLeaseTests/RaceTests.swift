@@ -5,9 +5,9 @@ import Testing
 import Vocabulary
 
 /// Several connections to one file at once; `flock` tells them apart as it would processes.
-@Suite struct `Racing claimants` {
+@Suite struct `Concurrent claims` {
     @Test(.tags(.integration))
-    func `win every instant exactly once, under growing fences`() async throws {
+    func `win each scheduled time exactly once, with growing fences`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/store.db"
         let clock = ManualClock(at: StoreFixture.start)

@@ -31,7 +31,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is asked again runs what follows, and not what went before`(
+    func `that is repeated runs the later jobs, not the earlier ones`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, line)
@@ -51,7 +51,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is planned changes nothing`(_ backEnd: BackEnd) async throws {
+    func `in a dry run changes nothing`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
         let order = FlowOrder.rerun(.init(UID("uid-a"), StoreFixture.at(60), .failure, by: "ann"))
@@ -70,7 +70,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `by hand is recorded once, and hands on only the person's results`(
+    func `by hand is recorded once, and passes on only the results that the user gave`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, line)
@@ -100,7 +100,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `runs the parts that have failed, and all if it is asked again`(
+    func `runs the failed shards, and all shards if it is repeated`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["shards": 3]])
@@ -115,7 +115,7 @@ import Vocabulary
         #expect(try await flow.take().map(\.key.shard.description) == ["1/3", "2/3", "3/3"])
     }
 
-    @Test func `of an instant whose steps are forgotten has the results of its records`()
+    @Test func `of a time whose steps were pruned uses the results in its run records`()
         async throws
     {
         var flow = try await FlowFixture(.sqlite, line)
@@ -130,7 +130,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes on behind a job that was added since`(_ backEnd: BackEnd) async throws {
+    func `continues through a job that was added later`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, ["a": [:], "c": ["after": "a"]])
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take())
@@ -163,7 +163,7 @@ import Vocabulary
         }
     }
 
-    @Test func `of an instant whose steps are forgotten runs only its failed part`() async throws {
+    @Test func `of a time whose steps were pruned runs only its failed shard`() async throws {
         let flow = try await FlowFixture(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
         for minute: Int64 in 1...102 {
             try await flow.tick("a", minute: minute)
@@ -179,7 +179,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `is followed by the job that was tidying up after the failure`(
+    func `is followed by the job that was cleaning up after the failure`(
         _ backEnd: BackEnd,
         hasBegun: Bool
     ) async throws {
@@ -195,7 +195,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is killed lets no follower go again`(_ backEnd: BackEnd) async throws {
+    func `that is killed restarts no follower`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = try await flow.take()

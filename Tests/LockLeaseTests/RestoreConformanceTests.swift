@@ -3,7 +3,7 @@ import Testing
 import Vocabulary
 
 /// What a backup's objects, runs and skips become, the same in every back end.
-@Suite struct `A store that is given a backup` {
+@Suite struct `A store that is restored from a backup` {
     let mark = BackupIdentity(
         id: "b1",
         createdAt: StoreFixture.at(130),
@@ -74,14 +74,14 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `opens no instant again when its clock is behind`(_ backEnd: BackEnd) async throws {
+    func `reopens no scheduled time when its clock is behind`(_ backEnd: BackEnd) async throws {
         let fixture = try fixture(backEnd, at: 10)
         try await restore(job, into: fixture)
         #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: mark.createdAt])
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps ended runs and loses open ones, however often they come`(
+    func `keeps ended runs and marks open ones lost, however often they are sent`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try fixture(backEnd)
@@ -106,7 +106,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `refuses a job for the second time`(_ backEnd: BackEnd) async throws {
+    func `refuses to restore the same job twice`(_ backEnd: BackEnd) async throws {
         let fixture = try fixture(backEnd)
         let first = try await restore(job, into: fixture)
         let conflict = EditConflict(key: job.key, expected: .absent, current: first)
@@ -138,7 +138,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gives out fences beyond the old cluster's, and an earlier restore's`(
+    func `issues fences above those of the old cluster and of an earlier restore`(
         _ backEnd: BackEnd
     ) async throws {
         var fences: [Int64] = []

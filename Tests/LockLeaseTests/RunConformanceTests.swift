@@ -3,7 +3,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `A run` {
-    @Test func `recent runs follow every commit, whoever has made it`() async throws {
+    @Test func `appears in the recent runs after every commit, by any process`() async throws {
         let fixture = try StoreFixture(.sqlite)
         let (session, job) = (try await fixture.session(), try await fixture.put())
         let states = {
@@ -17,7 +17,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is finished once, and the same report again is the same`(
+    func `is finished once, and a repeated report is idempotent`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -56,7 +56,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that failed is retried after its delay, as often as granted`(
+    func `that failed is retried after its delay, up to its retry limit`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -103,7 +103,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is ordered to end through every renewal until it has ended`(
+    func `has its kill order repeated in every renewal until it has ended`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -215,7 +215,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that failed is kept when successes after it have taken its place`(
+    func `that failed is kept even when later successes exceed the retention`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -11,7 +11,7 @@ import Vocabulary
         Array(jobs.filter { $0 > last ?? "" }.prefix(RunPruneSchedule.slice))
     }
 
-    @Test func `all jobs have their turn, and those that ran have it every time`() {
+    @Test func `all jobs are pruned in turn, and those that ran are pruned every round`() {
         let jobs = (0..<5_000).map { "job-\($0 + 10_000)" }
         var upkeep = RunPruneSchedule()
         var seen: Set<String> = []
@@ -30,7 +30,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
+    func `a long history is pruned across pages`(_ backEnd: BackEnd) async throws {
         let (fixture, job) = try await past(
             of: 2 * RunPruneSchedule.pageSize + 100,
             keeping: 600,
@@ -40,7 +40,7 @@ import Vocabulary
         #expect(try await seconds(of: job, in: fixture) == Array((501...1_100).reversed()))
     }
 
-    @Test func `other calls get on while a long past is trimmed`() async throws {
+    @Test func `other calls proceed while a long history is pruned`() async throws {
         let (fixture, job) = try await past(
             of: 12 * RunPruneSchedule.pageSize,
             keeping: 1,
@@ -57,7 +57,7 @@ import Vocabulary
         SQLiteLeaseStore.activeJobs, "DELETE FROM cursor WHERE deleted_at<? AND open=0",
         "DELETE FROM object WHERE deleted=1 AND updated_at<?", "DELETE FROM skip WHERE at<?",
     ])
-    func `upkeep finds its rows without reading all others`(sql: String) async throws {
+    func `maintenance finds its rows without a full scan`(sql: String) async throws {
         let folder = try TemporaryFolder()
         await (try SQLiteLeaseStore(path: folder.path + "/store.db")).shutDown()
         let plan = try Connection(path: folder.path + "/store.db")
@@ -101,7 +101,7 @@ import Vocabulary
         }
     }
 
-    @Test func `runs are new since the last look`() {
+    @Test func `runs count as new since the last check`() {
         var upkeep = RunPruneSchedule()
         let start = Instant(unixSeconds: 1_000_000)
         #expect(upkeep.begin(at: start) == Instant(unixSeconds: 996_400))

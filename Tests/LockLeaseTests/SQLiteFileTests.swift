@@ -47,7 +47,7 @@ import Vocabulary
         #expect(try await fixture.store.renew(session).writes == before + 3)
     }
 
-    @Test func `counts the beats of sessions that are pruned, too`() async throws {
+    @Test func `also counts the heartbeats of pruned sessions`() async throws {
         let fixture = try StoreFixture(.sqlite)
         let session = try await fixture.store.openSession(
             StoreFixture.node("a"),
@@ -83,7 +83,8 @@ import Vocabulary
         }
     }
 
-    @Test func `is made by one of several that come at once, and known by the others`() async throws
+    @Test func `is created by one of several concurrent processes, and opened by the rest`()
+        async throws
     {
         for round in 0..<100 {
             let path = "\(folder.path)/\(round).db"
@@ -97,7 +98,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is not made by who only looks at it`() async throws {
+    @Test func `is not created by a process that only inspects it`() async throws {
         #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         #expect(!FileManager.default.fileExists(atPath: path))
         // As a copy without its write-ahead log is: a file of one empty page.
@@ -147,7 +148,7 @@ import Vocabulary
         ) { try SQLiteLeaseStore(path: path) }
     }
 
-    @Test func `of an older release is brought up to this one's`() async throws {
+    @Test func `of an older release is migrated`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 3)
         let before = try await store.identify()
@@ -164,7 +165,7 @@ import Vocabulary
         #expect(found == [[3, 1]])
     }
 
-    @Test func `without room for this release's tables says so in a line, and opens later`()
+    @Test func `without space for the migration gives a one-line error, and opens later`()
         async throws
     {
         let store = try SQLiteLeaseStore(path: path)
@@ -182,7 +183,7 @@ import Vocabulary
         #expect(try await again.snapshot(after: nil, limit: 9).records.count == 1)
     }
 
-    @Test func `is refused if it is damaged, or found so later if it is large`() async throws {
+    @Test func `is refused if it is corrupt, or detected later if it is large`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 300)
         await store.shutDown()
@@ -207,7 +208,7 @@ import Vocabulary
         guard case .corrupt = later else { throw Missing(what: "corrupt in \(later as Any)") }
     }
 
-    @Test func `that is full loses nothing and takes nothing by halves`() async throws {
+    @Test func `that is full loses nothing and writes nothing partially`() async throws {
         var settings = SQLiteStoreSettings()
         settings.pageLimit = 80
         let store = try SQLiteLeaseStore(path: path, settings: settings)
@@ -228,7 +229,7 @@ import Vocabulary
     }
 
     @Test
-    func `that somebody holds is unavailable for now, and says who`() async throws {
+    func `that is locked is temporarily unavailable, and names the lock holder`() async throws {
         var settings = SQLiteStoreSettings()
         settings.lockTimeout = .milliseconds(30)
         let store = try SQLiteLeaseStore(path: path, settings: settings)
@@ -253,7 +254,7 @@ import Vocabulary
         try await fill(patient, objects: 1)
     }
 
-    @Test func `keeps its log short`() async throws {
+    @Test func `keeps its write-ahead log short`() async throws {
         var settings = SQLiteStoreSettings()
         settings.checkpointBytes = 100_000
         let store = try SQLiteLeaseStore(path: path, settings: settings)
@@ -262,7 +263,7 @@ import Vocabulary
         #expect(log < 400_000)
     }
 
-    @Test func `tells a session of another boot as gone`() async throws {
+    @Test func `reports a session from another boot as gone`() async throws {
         var settings = SQLiteStoreSettings()
         settings.bootID = "boot-1"
         let before = try SQLiteLeaseStore(path: path, settings: settings)
@@ -327,7 +328,7 @@ import Vocabulary
         ("u:secret@h/db", "has no scheme"),
         ("mysql://u:secret@h/db", "mysql:// is not a supported store type"),
     ])
-    func `that is none says what to write`(text: String, reason: String) throws {
+    func `that is invalid says what to write instead`(text: String, reason: String) throws {
         let error = try #require(throws: StoreError.self) { try StoreURL(text) }
         #expect(error.description.contains(reason))
         let advice = text.hasPrefix("sqlite:") ? "Use a URL such as " : "Write ";

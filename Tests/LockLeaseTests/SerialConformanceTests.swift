@@ -3,7 +3,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a step that reads what the next instant has written.
-@Suite struct `One instant at a time` {
+@Suite struct `Serial execution` {
     private let line: [String: Value] = [
         "a": ["overlap": "allow"], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
     ]
@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is how a chain is backfilled`(_ backEnd: BackEnd) async throws {
+    func `applies to the backfill of a chain`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
         #expect(
@@ -45,14 +45,14 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is not how a parallel backfill goes`(_ backEnd: BackEnd) async throws {
+    func `does not apply to a parallel backfill`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60], isParallel: true)
         #expect(try await (flow.take() + flow.take()).map(flow.label) == ["a -120", "a -60"])
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `holds for a backfill that a parallel one is ordered around`(
+    func `holds for a backfill whose range lies inside a parallel one`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
@@ -64,7 +64,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not spread to a parallel backfill from one that is ordered around or amid it`(
+    func `does not spread to a parallel backfill from one that surrounds it or lies in it`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
@@ -105,7 +105,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gets a backfill into a chain with a long backlog`(_ backEnd: BackEnd) async throws {
+    func `lets a backfill into a chain with a long backlog`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-60])
         // More than one transaction of etcd has operations.
@@ -129,7 +129,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `has the repair of a backfilled instant wait for the backfill, and not for the schedule`(
+    func `makes the repair of a backfilled time wait for the backfill, not the schedule`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
@@ -169,7 +169,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `waits for a further attempt, and goes on after a failure`(
+    func `waits for a retry, and continues after a failure`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, line)
@@ -184,7 +184,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `holds the schedule's next instant where the first job asks for it`(
+    func `holds the next scheduled time if the first job asks for it`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
@@ -212,8 +212,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `lets no mark send a later job to another instant's data`(_ backEnd: BackEnd) async throws
-    {
+    func `stops a mark from giving a later job the data of another scheduled time`(
+        _ backEnd: BackEnd
+    ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
         try await flow.end(flow.tick("a") + flow.take())
         for _ in 1...2 { try await flow.end(flow.take(), as: .failed) }
@@ -224,7 +225,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `lets no mark of its first job do so either`(_ backEnd: BackEnd) async throws {
+    func `also stops a mark of the first job from doing so`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["serial": true], "b": ["after": "a"]])
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
@@ -238,7 +239,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps the retry of a first job's part out of another instant`(
+    func `keeps the retry of a first job's shard out of another scheduled time`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(
@@ -252,7 +253,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `mixes no part of a first job with those of a later instant`(
+    func `never mixes a first job's shards with those of a later scheduled time`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(
@@ -271,8 +272,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `has the retry of a backfilled instant wait for its turn`(_ backEnd: BackEnd) async throws
-    {
+    func `makes the retry of a backfilled time wait for its turn`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.take(), as: .failed)
@@ -312,7 +312,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `lets a backfill be listed, and what has not begun be taken back`(
+    func `lets a backfill be listed, and its unstarted part be cancelled`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, line)
@@ -374,7 +374,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gives a part that is retried the results that the others had`(
+    func `gives a retried shard the same results as the other shards`(
         _ backEnd: BackEnd
     ) async throws {
         let task: Value = ["command": "true", "environment": ["BATCH": "{{after.a.batch}}"]]
@@ -421,7 +421,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `holds for the retry of an instant that it has kept back`(
+    func `holds for the retry of a scheduled time that it has blocked`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)

@@ -34,7 +34,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `are renewed beat by beat, and not after their end`(_ backEnd: BackEnd) async throws {
+    func `are renewed by heartbeats, but not after they end`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
@@ -50,7 +50,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `expire only at the observed beat`(_ backEnd: BackEnd) async throws {
+    func `expire only if the heartbeat is still the observed one`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         _ = try await fixture.store.renew(session)
@@ -61,7 +61,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `show a claim as a beat`(_ backEnd: BackEnd) async throws {
+    func `count a claim as a heartbeat`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         _ = try await fixture.run(session, fixture.put())
@@ -154,7 +154,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `cost a run as many attempts as its job grants`(_ backEnd: BackEnd) async throws {
+    func `that are lost retry a run only as often as its job allows`(
+        _ backEnd: BackEnd
+    ) async throws {
         let fixture = try StoreFixture(backEnd)
         let taker = try await fixture.session("taker")
         let job = try await fixture.put(
@@ -180,7 +182,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `are forgotten an hour after their end, and their numbers never return`(
+    func `are pruned an hour after their end, and their numbers are never reused`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)

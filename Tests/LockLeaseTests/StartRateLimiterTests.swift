@@ -37,7 +37,7 @@ import Vocabulary
         #expect(StartRate(text) == nil)
     }
 
-    @Test func `is not held up for long by a clock that was far ahead`() throws {
+    @Test func `does not block for long after a clock was far ahead`() throws {
         let rate = try #require(StartRate("1/s"))
         var pace = StartRateLimiter(rate, nil, at: StoreFixture.at(3_600))
         pace.consume(1)

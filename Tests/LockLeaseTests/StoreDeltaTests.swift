@@ -8,7 +8,7 @@ extension Changes {
 }
 
 /// The difference between two states of a slice, as back ends write it down.
-@Suite struct `What a call has changed` {
+@Suite struct `The change set` {
     private func model() throws -> (StoreModel, ObjectRecord, SessionID) {
         var model = StoreModel(
             storeID: "s",
@@ -59,7 +59,9 @@ extension Changes {
         )
     }
 
-    @Test func `by a claim is a cursor, a run, a skip, a beat and a remembered request`() throws {
+    @Test func `of a claim is a cursor, a run, a skip, a heartbeat and a remembered request`()
+        throws
+    {
         var (model, job, session) = try model()
         let before = model
         let id = RequestID("2")
@@ -77,7 +79,7 @@ extension Changes {
         #expect(!delta.head.isChanged && !delta.isEmpty)
     }
 
-    @Test func `by a lost claim is nothing`() throws {
+    @Test func `of a lost claim is empty`() throws {
         var (model, job, session) = try model()
         let before = model
         let items = [item(job, from: 10, to: 60)]
@@ -86,7 +88,7 @@ extension Changes {
     }
 
     @Test
-    func `by a finish that is retried, and by the claim of the retry, names the pending start`()
+    func `of a finish with a retry, and of the retry's claim, names the pending start`()
         throws
     {
         var (model, job, session) = try model()
@@ -126,7 +128,7 @@ extension Changes {
         #expect(delta.runs.put.map(\.key) == [RunID("run-again")])
     }
 
-    @Test func `by an edit is an object, its batch and the head`() throws {
+    @Test func `of an edit is an object, its batch and the head`() throws {
         var (model, job, _) = try model()
         let before = model
         let edit = ObjectEdit(

@@ -42,7 +42,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `takes the oldest, and says that more is due`(_ backEnd: BackEnd) async throws {
+    func `takes the oldest, and reports that more are due`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         for second: Int64 in [3, 1, 2] { try await timers.set("k\(second)", at: second) }
         timers.fixture.advance(to: 4)
@@ -51,7 +51,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `shares the places of a pool with other runs, which go first`(
+    func `shares the slots of a pool with other runs, which go first`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
@@ -71,7 +71,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gives its place back to a pool that its job has left`(_ backEnd: BackEnd) async throws {
+    func `returns its slot to a pool that its job has left`(_ backEnd: BackEnd) async throws {
         var timers = try await TimerFixture(backEnd, ["pool": "db"])
         try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
@@ -101,7 +101,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps a place for two seconds for a run that no node takes, however busy the pool is`(
+    func `reserves a slot for two seconds for an unclaimed run, even in a busy pool`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
@@ -119,7 +119,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gives the last start of a rate to a run only for two seconds, and asks again later`(
+    func `reserves a rate's last start for a run for two seconds, and retries later`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
@@ -152,7 +152,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps one place for a job, however many of its starts wait`(
+    func `reserves one slot for a job, however many of its starts wait`(
         _ backEnd: BackEnd
     ) async throws {
         let other: Value = ["pool": "db", "shards": 8]
@@ -165,7 +165,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [0, 1])
-    func `takes turns at a low rate with the parts of a job of its own priority`(
+    func `alternates at a low rate with the shards of a job of equal priority`(
         _ backEnd: BackEnd,
         priority: Int64
     ) async throws {
@@ -185,7 +185,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
+    func `reserves nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(
             backEnd,
             ["pool": "db", "priority": 1],
@@ -226,7 +226,7 @@ import Vocabulary
 
 @Suite struct `The timers of a job` {
     @Test(arguments: BackEnd.allCases)
-    func `are set by the thousand, as far as there is room`(_ backEnd: BackEnd) async throws {
+    func `can be set in thousands, up to the available space`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         let results = try await timers.change(
             .set(timers.setting(5)),
@@ -290,7 +290,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `are pruned once they are settled, and all go with their job`(
+    func `are pruned once they are settled, and all are deleted with their job`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)

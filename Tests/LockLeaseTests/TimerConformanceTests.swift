@@ -46,7 +46,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is told from one whose key only looks the same`(_ backEnd: BackEnd) async throws {
+    func `is distinguished from one whose key only looks the same`(_ backEnd: BackEnd) async throws
+    {
         let timers = try await TimerFixture(backEnd)
         let keys = ["\u{E9}", "e\u{301}"]
         #expect(try await timers.change(.set(timers.setting(0)), keys) == [.created, .created])
@@ -54,7 +55,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is kept as it is by a second setting, also when it is over`(
+    func `is unchanged when it is set again, even after it has ended`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)
@@ -163,7 +164,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `fails by a kill that does not give it up, and can be retried`(
+    func `fails after a kill that does not cancel it, and can be retried`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 3])
@@ -181,7 +182,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is done despite a cancel is not set again by the same setting`(
+    func `that completed despite a cancel is not recreated by the same request`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)
@@ -193,7 +194,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `is set again by a replacement that is just as the cancelled one`(
+    func `is set again by a replacement that equals the cancelled one`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)
@@ -204,7 +205,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `expires although its attempts come back, and has time again when it is retried`(
+    func `expires although its attempts are given back, and a retry resets its deadline`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)
@@ -248,7 +249,7 @@ import Vocabulary
 
 @Suite struct `The cancel of a timer` {
     @Test(arguments: BackEnd.allCases)
-    func `holds, also if it comes first`(_ backEnd: BackEnd) async throws {
+    func `holds even if it arrives before the timer is set`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set("set-first")
         #expect(
@@ -262,7 +263,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is too late says so, and stops what would follow`(_ backEnd: BackEnd) async throws {
+    func `that is too late reports that, and prevents further attempts`(
+        _ backEnd: BackEnd
+    ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.set()
         let running = try await timers.take()

@@ -30,7 +30,7 @@ extension [Grant] {
 
 @Suite struct `Timers in groups` {
     @Test(arguments: BackEnd.allCases)
-    func `start in the order in which they are due, and then set`(_ backEnd: BackEnd) async throws {
+    func `start in order of due time, then of creation`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.setGrouped("a5 a3 a9", at: 2)
         try await timers.setGrouped("a1 a7", at: 2)

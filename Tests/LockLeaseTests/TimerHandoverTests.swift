@@ -52,7 +52,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(true, TimerState.failed), (false, .done)])
-    func `fails if its handler has committed, and never gets to the work that it has postponed`(
+    func `fails if its handler has committed but the postponed work never runs`(
         isPostponedLast: Bool,
         state: TimerState
     ) async throws {
@@ -89,7 +89,9 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `tells a repeated request from a key that is taken`(_ backEnd: BackEnd) async throws {
+    func `distinguishes a repeated request from a key that is in use`(
+        _ backEnd: BackEnd
+    ) async throws {
         let timers = try await TimerFixture(backEnd)
         let setting = timers.setting(5)
         let changes = [setting, setting, timers.setting(5)].map {

@@ -5,7 +5,7 @@ import Vocabulary
 
 @Suite struct `A cancel that is sent again` {
     @Test(arguments: BackEnd.allCases, [false, true])
-    func `gets its first answer and spares the replacement`(
+    func `gets its first response and leaves the replacement intact`(
         _ backEnd: BackEnd,
         hasStarted: Bool
     ) async throws {

@@ -46,8 +46,9 @@ import Vocabulary
 
 @Suite struct `An expired timer` {
     @Test(arguments: BackEnd.allCases)
-    func `frees its key after the job's keep, without being pruned`(_ backEnd: BackEnd) async throws
-    {
+    func `frees its key after the job's retention, without being pruned`(
+        _ backEnd: BackEnd
+    ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
         timers.fixture.advance(to: 10)

@@ -60,7 +60,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes on below the last part, and past a mark`(_ backEnd: BackEnd) async throws {
+    func `continues below the last shard, and past a mark`(_ backEnd: BackEnd) async throws {
         let specs: [String: Value] = ["a": ["shards": 2], "b": ["after": "a"], "c": ["after": "b"]]
         let flow = try await chain(backEnd, specs)
         try await flow.tick("a")

@@ -11,7 +11,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that a start was given reaches those who declare it, and its retry`(
+    func `that was given to a start reaches the jobs that declare it, and its retry`(
         _ backEnd: BackEnd
     ) async throws {
         let day: Value = ["parameters": ["day": ["default": "all"]]]
@@ -46,7 +46,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is too much is named in its run and to the follower`(
+    func `that is too large is reported in its run and to the follower`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, ["a": [:], "b": reading("r1", "r5")])
@@ -60,7 +60,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [[0, 1, 2], [2, 0, 1]])
-    func `of parts is the highest part's, or all in their order`(
+    func `of shards is that of the highest shard, or all of them in order`(
         _ backEnd: BackEnd,
         order: [Int]
     ) async throws {
@@ -76,7 +76,7 @@ import Vocabulary
         #expect(try await flow.take().map(\.inputs) == [wanted])
     }
 
-    @Test func `of all parts is withheld as a whole when it is too long`() async throws {
+    @Test func `of all shards is withheld as a whole when it is too long`() async throws {
         var flow = try await FlowFixture(
             .sqlite,
             ["a": ["shards": 30], "b": reading("parts.rows")]
@@ -89,7 +89,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [16, 120])
-    func `of all parts is withheld where its copies would not fit into one commit`(
+    func `of all shards is withheld if its copies would not fit into one commit`(
         _ backEnd: BackEnd,
         readers: Int
     ) async throws {
@@ -105,7 +105,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `of a failed part gives way to its retry, or to a person's`(
+    func `of a failed shard is replaced by that of its retry, or by a user's`(
         _ backEnd: BackEnd,
         isByHand: Bool
     ) async throws {
@@ -129,7 +129,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that a start was given goes on behind a mark in a killed chain`(
+    func `that was given to a start is passed on after a mark in a killed chain`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(

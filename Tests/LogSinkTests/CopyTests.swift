@@ -11,7 +11,7 @@ import Vocabulary
     let run = RunID("01RUN0000000000000000000A")
     let nodes = (1...20).map { NodeName("n\($0)") }
 
-    @Test func `the neighbour is another node, and few change theirs when one goes`() {
+    @Test func `the neighbour is another node, and few change theirs when a node leaves`() {
         var moved = 0
         var chosen: Set<NodeName> = []
         for node in nodes {
@@ -38,7 +38,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a page is taken apart where something is missing, and nonsense is refused`() {
+    @Test func `a page is split at gaps, and invalid input is refused`() {
         let good = page([(4, "a"), (6, "b"), (20, "c")], next: 22, end: 30)
         #expect(good.pieces?.map(\.start) == [4, 20])
         #expect(good.pieces?.map(\.batch.size) == [4, 2])
@@ -54,7 +54,7 @@ import Vocabulary
         #expect(page([(.max, "a")], next: .max, end: .max).pieces == nil)
     }
 
-    @Test func `a page with numbers that no log has is no page`() async throws {
+    @Test func `a page with impossible numbers is refused`() async throws {
         let good: Value = [
             "lines": [["o": 4, "t": 1_700_000_000_000, "s": "out", "l": "abc"]],
             "next": 8, "end": 20, "complete": false, "missing": [10, 12],
@@ -84,7 +84,7 @@ import Vocabulary
         #expect(isRefused("missing", [10, 21]))
     }
 
-    @Test func `where many logs stand is told at once`() async throws {
+    @Test func `the positions of many logs are returned in one call`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/logs.db"
         let sink = try SQLiteLogSink(path: path)
@@ -105,7 +105,7 @@ import Vocabulary
         #expect(try await none.lengths(of: runs).isEmpty)
     }
 
-    @Test func `what is skipped is missing, also for who opens the file again`() async throws {
+    @Test func `a skipped range is a gap, also after the file is reopened`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/copies.db"
         let sink = try SQLiteLogSink(path: path)

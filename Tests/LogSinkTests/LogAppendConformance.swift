@@ -16,7 +16,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a batch that is sent again is not there twice`(_ backEnd: BackEnd) async throws {
+    func `a resent batch is not stored twice`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         try await sink.open(run, job: job, keep: .of(bytes: 10_000))
         let first = LogBatch(["a", "b"].map { .out($0) })
@@ -67,7 +67,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a reader sees what waits to be stored`(_ backEnd: BackEnd) async throws {
+    func `a reader sees output that is not yet stored`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         try await sink.open(run, job: job, keep: .of(bytes: 1_000))
         for number in 0..<200 {
@@ -81,7 +81,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `what a job's newest run says holds for its logs`(_ backEnd: BackEnd) async throws {
+    func `the limits of a job's newest run apply to all its logs`(_ backEnd: BackEnd) async throws {
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
         let runs = (0..<8).map { RunID("01RUN\($0)") }

@@ -8,7 +8,9 @@ import Vocabulary
 
 @Suite struct LogEquivalenceTests {
     @Test(.tags(.randomized), arguments: BackEnd.real)
-    func `random calls answer the same as in memory`(_ backEnd: BackEnd) async throws {
+    func `random calls return the same results as the in-memory sink`(
+        _ backEnd: BackEnd
+    ) async throws {
         for seed: UInt64 in 1...8 {
             let folder = try TemporaryFolder()
             let clock = TestClock()

@@ -69,7 +69,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `an offset inside a line answers the whole line`(_ backEnd: BackEnd) async throws {
+    func `an offset inside a line returns the whole line`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         try await sink.open(run, job: job, keep: .of(bytes: 10_000))
         _ = try await sink.append(["aaa", "bbb", "ccc"].map { .out($0) }, to: run)
@@ -204,7 +204,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `logs go by age, by count per job and by size, open ones never`(
+    func `logs are pruned by age, count per job and size, but never while open`(
         _ backEnd: BackEnd
     ) async throws {
         let clock = TestClock()

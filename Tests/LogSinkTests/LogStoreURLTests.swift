@@ -20,12 +20,13 @@ import Vocabulary
         ("postgres://host/db?schema=PG", "\"PG\" is not a valid schema name"),
         ("postgres://host/db?nonsense=1", "postgres://user@host:5432/database"),
     ])
-    func `one that names neither says what to write`(_ text: String, _ words: String) {
+    func `a setting that names neither says what to write instead`(_ text: String, _ words: String)
+    {
         let error = #expect(throws: LogError.self) { try LogStoreURL(text) }
         #expect(error.map { "\($0)".contains(words) } == true, "\(String(describing: error))")
     }
 
-    @Test func `a password is not in the complaint`() {
+    @Test func `the error does not contain the password`() {
         let server = "postgres://a:geheim@h/d"
         for text in [server + "?x=1", server + "?schema=1", "a:geheim@h"] {
             let error = #expect(throws: LogError.self) { try LogStoreURL(text) }

@@ -15,7 +15,7 @@ import Vocabulary
         missing: 3..<9
     )
 
-    @Test func `is read back whole, with bytes that are no text, a gap and an open line`() {
+    @Test func `round-trips with binary data, a gap and an unterminated line`() {
         #expect(LogPage(packed: page.packed) == page)
     }
 

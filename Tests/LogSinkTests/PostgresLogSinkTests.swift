@@ -32,7 +32,7 @@ struct PostgresLogSinkTests {
         return page.lines.map(\.line.string)
     }
 
-    @Test(.tags(.integration)) func `a batch whose answer is lost is there once`() async throws {
+    @Test(.tags(.integration)) func `a batch whose response is lost is stored once`() async throws {
         try await sink.open(run, job: job, keep: .of(bytes: 1_000_000))
         _ = try await sink.append([.out("0")], to: run)
         for number in 1...10 {
@@ -72,7 +72,7 @@ struct PostgresLogSinkTests {
     }
 
     @Test(.tags(.integration))
-    func `a server that is away is unavailable, and found again when it is back`() async throws {
+    func `a server that is down is reported as unavailable, and used again later`() async throws {
         try await sink.open(run, job: job, keep: .of(bytes: 1_000_000))
         for number in 0..<5 {
             proxy.cut()
@@ -93,13 +93,13 @@ struct PostgresLogSinkTests {
     }
 
     @Test(.tags(.integration))
-    func `lines that wait are kept when another writer is noticed`() async throws {
+    func `buffered lines are kept when another writer is detected`() async throws {
         let (one, other) = (try PostgresLogSink(url: url), try PostgresLogSink(url: url))
         try await expectLinesOfBoth(one, other, in: run, of: job)
     }
 
     @Test(.tags(.integration))
-    func `lines that wait survive a close that the server does not answer`() async throws {
+    func `buffered lines survive a close that the server does not answer`() async throws {
         try await sink.open(run, job: job, keep: .of(bytes: 4_000))
         _ = try await sink.append((0..<600).map { .out("filling \($0)") }, to: run)
         _ = try await sink.append([.out("waiting")], to: run)
@@ -138,7 +138,7 @@ struct PostgresLogSinkTests {
         }
     }
 
-    @Test(.tags(.integration)) func `many that meet a new schema make it once`() async throws {
+    @Test(.tags(.integration)) func `concurrent processes create a new schema once`() async throws {
         let url = try PostgresServer.freshURL()
         try await withThrowingTaskGroup { group in
             for number in 0..<8 {
@@ -159,7 +159,7 @@ struct PostgresLogSinkTests {
     }
 
     @Test(.tags(.integration))
-    func `a chunk that is damaged or lies over another ends no reader's way`() async throws {
+    func `a corrupt or overlapping chunk stops no reader`() async throws {
         try await sink.open(run, job: job, keep: .of(bytes: 1_000_000))
         let text = String(repeating: "x", count: 999)
         for _ in 0..<200 { _ = try await sink.append([.out(text)], to: run) }
@@ -206,7 +206,7 @@ struct PostgresLogSinkTests {
         }
     }
 
-    @Test(.tags(.integration)) func `a schema of something else is refused`() async throws {
+    @Test(.tags(.integration)) func `a foreign schema is refused`() async throws {
         let url = try PostgresServer.freshURL()
         let schema = try #require(url.split(separator: "=").last)
         let soon = ContinuousClock.now.advanced(by: .seconds(10))

@@ -68,14 +68,16 @@ struct PostgresLogUpkeepTests {
         SELECT 5000 + n, n % 12, 99, 60, 1e9, n FROM generate_series(1, 24) AS n
         """,
     ])
-    func `no log goes to make room for those that somebody has deleted`(sql: String) async throws {
+    func `no log is pruned to make room for logs that were already deleted`(
+        sql: String
+    ) async throws {
         #expect(try await sink.prune(limit(7_200)).count == 0)
         // The audit is far from those logs.
         try execute("\(sql); UPDATE log_upkeep SET audited = 719; COMMIT")
         #expect(try await sink.prune(limit(6_960)).count == 0)
     }
 
-    @Test func `an upgrade does not wait for a backup, and a failure goes with its log`()
+    @Test func `an upgrade does not wait for a backup, and a failure is deleted with its log`()
         async throws
     {
         let backup = try execute("LOCK TABLE log, chunk IN ACCESS SHARE MODE")

@@ -19,7 +19,7 @@ import Vocabulary
         ("::set a.b-c_9=x = y ", .result(name: "a.b-c_9", value: "x = y ")),
         ("::set empty=", .result(name: "empty", value: "")),
     ])
-    func `a line of this form says something`(_ line: String, _ expected: ProgressLine) {
+    func `a well-formed line sets progress or a result`(_ line: String, _ expected: ProgressLine) {
         #expect(ProgressLine(Array(line.utf8)) == expected)
     }
 
@@ -37,7 +37,7 @@ import Vocabulary
         #expect(ProgressLine(Array("::set a=".utf8) + [0xFF]) == nil)
     }
 
-    @Test func `names and values may be as long as they may be`() {
+    @Test func `names and values may have the maximum length`() {
         let name = String(repeating: "n", count: 64)
         let value = String(repeating: "v", count: 1_024)
         #expect(
@@ -45,7 +45,7 @@ import Vocabulary
         )
     }
 
-    @Test func `of a batch the last word counts, of every name`() {
+    @Test func `the last value of each name in a batch wins`() {
         var reader = ProgressReader()
         let batch = LogBatch(
             [
@@ -64,7 +64,7 @@ import Vocabulary
         #expect(reader.read(LogBatch([.out("nothing")])).isEmpty)
     }
 
-    @Test func `of a run so many names count and no more`() {
+    @Test func `a run has a limited number of result names`() {
         var reader = ProgressReader()
         let first = reader.read(LogBatch((0..<50).map { .out("::set n\($0)=1") }))
         let second = reader.read(LogBatch((0..<100).map { .out("::set n\($0)=2") }))
@@ -72,7 +72,7 @@ import Vocabulary
         #expect(second == (0..<64).map { .result(name: "n\($0)", value: "2") })
     }
 
-    @Test func `a result that does not count is named with its cause, until one does`() {
+    @Test func `a rejected result is reported with its cause, until a valid one follows`() {
         var reader = ProgressReader()
         let long = String(repeating: "v", count: 3_000)
         let lines = [

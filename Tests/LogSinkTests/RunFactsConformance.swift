@@ -25,7 +25,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `facts are what was noted last, also of a closed log`(_ backEnd: BackEnd) async throws {
+    func `facts are the last ones recorded, even for a closed log`(_ backEnd: BackEnd) async throws
+    {
         let sink = try backEnd.make(in: folder)
         await #expect(throws: LogError.noSuchLog(run)) { try await sink.facts(of: run) }
         await #expect(throws: LogError.noSuchLog(run)) {
@@ -48,7 +49,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a document is read back, and what is no such document is refused`() {
+    @Test func `a document round-trips, and an invalid one is refused`() {
         let facts = Self.facts(40, "dumping", rows: "1200")
         #expect(RunFacts(facts.value) == facts)
         #expect(RunFacts(RunFacts().value) == RunFacts())

@@ -104,7 +104,7 @@ import Vocabulary
         }
     }
 
-    @Test func `two that write one log go on behind each other`() async throws {
+    @Test func `two writers of one log append after each other`() async throws {
         let sinks = [try SQLiteLogSink(path: path), try SQLiteLogSink(path: path)]
         try await sinks[0].open(run, job: job, keep: .of(bytes: 100_000))
         for number in 0..<20 {
@@ -114,7 +114,7 @@ import Vocabulary
         #expect(lines == (0..<20).map { "line \($0)" })
     }
 
-    @Test func `before its writer has made it a file holds no log`() async throws {
+    @Test func `a file holds no log before its writer has created it`() async throws {
         let reader = SQLiteLogReader(path: path)
         let refusal = LogError.noSuchLog(run)
         await #expect(throws: refusal) { try await reader.read(run, from: 0, limit: 1) }
@@ -130,7 +130,7 @@ import Vocabulary
         #expect(try await reader.read(run, from: 0, limit: 1).lines.map(\.line.string) == ["a"])
     }
 
-    @Test func `what is no log file is said to be none`() async throws {
+    @Test func `a file that is not a log file is reported as such`() async throws {
         try Data(repeating: 0x41, count: 10_000).write(to: URL(filePath: path))
         let reader = SQLiteLogReader(path: path)
         let error = await #expect(throws: LogError.self) {
@@ -139,7 +139,7 @@ import Vocabulary
         #expect(error.map { "\($0)".contains(path) } == true)
     }
 
-    @Test func `a reader is let go when a log is removed, or its time is up`() async throws {
+    @Test func `a reader is released when a log is removed, or at its timeout`() async throws {
         let clock = TestClock()
         let sink = try SQLiteLogSink(path: path) { clock.now }
         try await sink.open(run, job: job, keep: .of(bytes: 1_000))
@@ -152,7 +152,7 @@ import Vocabulary
         await waiting
     }
 
-    @Test func `a file of the first releases goes on being read and written`() async throws {
+    @Test func `a file of the first releases can still be read and written`() async throws {
         do {
             let connection = try Connection(path: path)
             try connection.execute(Self.firstTables)

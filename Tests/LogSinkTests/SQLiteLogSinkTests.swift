@@ -16,7 +16,7 @@ import Vocabulary
         folder = try TemporaryFolder()
     }
 
-    @Test func `a reopened file goes on where the log stood`() async throws {
+    @Test func `a reopened file continues at the end of the log`() async throws {
         var expected: [String] = []
         for life in 0..<4 {
             let sink = try SQLiteLogSink(path: folder.path + "/logs.db")
@@ -76,7 +76,7 @@ import Vocabulary
         #expect(folder.bytes < 6 << 20, "\(folder.bytes) bytes on disk")
     }
 
-    @Test func `lines that wait are kept when another writer is noticed`() async throws {
+    @Test func `buffered lines are kept when a second writer is detected`() async throws {
         let path = folder.path + "/logs.db"
         let (one, other) = (try SQLiteLogSink(path: path), try SQLiteLogSink(path: path))
         try await expectLinesOfBoth(one, other, in: run, of: job)

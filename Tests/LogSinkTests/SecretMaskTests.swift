@@ -41,7 +41,7 @@ import Vocabulary
         for piece in 1...4 { #expect(masked(text, secrets, piece: piece) == expected, "\(piece)") }
     }
 
-    @Test func `a line is let go at its end, and what cannot be a secret at once`() {
+    @Test func `a line is released at its end, and text that cannot be a secret at once`() {
         var filter = SecretFilter(SecretMask([Array("hunter2".utf8)]))
         #expect(filter.redact(Array("say hunt".utf8)) == Array("say ".utf8))
         #expect(filter.redact(Array("ing\n".utf8)) == Array("hunting\n".utf8))
@@ -49,7 +49,7 @@ import Vocabulary
         #expect(filter.redact(Array("\n".utf8)) == Array("***\n".utf8))
     }
 
-    @Test(.tags(.randomized)) func `masking is what comparing at every place makes of it`() {
+    @Test(.tags(.randomized)) func `masking equals a naive comparison at every position`() {
         for seed in UInt64(0)..<400 {
             var random = SeededGenerator(seed: seed)
             // Two letters, so that everything overlaps.

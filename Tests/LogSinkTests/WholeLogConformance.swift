@@ -121,7 +121,7 @@ import Vocabulary
         #expect(try await sink.runsWithoutOrigin(limit: 9).isEmpty)
     }
 
-    @Test func `travels with its very bytes and its limits`() throws {
+    @Test func `is transferred with its exact bytes and its limits`() throws {
         var sent = log("R", lines: 9, limit: 77)
         sent.keep.age = .seconds(90)
         let taken = try #require(WholeLog(sent.value))
@@ -134,7 +134,7 @@ import Vocabulary
             ["out", 0], ["in", 0, "YQ=="], ["out", .integer(.max), "YQ=="], ["out", 0, "?"],
         ] as [Value]
     )
-    func `is refused with a stretch that no log has`(stretch: Value) {
+    func `is refused with an impossible range`(stretch: Value) {
         #expect(WholeLog(["R", "J", 1, 1, [["out", 0, "YQ=="]]]) != nil)
         #expect(WholeLog(["R", "J", 1, 1, [stretch]]) == nil)
     }

@@ -6,7 +6,7 @@ import Manifests
 import Testing
 import Vocabulary
 
-@Suite struct `A text that a job brings` {
+@Suite struct `A file that is attached to a job` {
     @Test(arguments: [
         "", "no end", "a\r\nb\r\n", "\u{FEFF}a\n", "e\u{301}\n", "\u{E9}\n", "a\n\n\n", " a\n\tb\n",
         "a\n \n", "a\u{85}b\u{2028}\n", "1.0", "null", "a\n---\n...\n", "a\n\u{301}b \n",
@@ -21,7 +21,7 @@ import Vocabulary
         #expect(try ShellTask(checking: JSON.parse(JSON.bytes(task.encoded))) == task)
     }
 
-    @Test func `is another in another normal form`() {
+    @Test func `differs from its other Unicode normal form`() {
         #expect(ShellTask(script: "#!/\u{E9}") != ShellTask(script: "#!/e\u{301}"))
         #expect(TaskFile(name: "\u{E9}", text: "") != TaskFile(name: "e\u{301}", text: ""))
     }

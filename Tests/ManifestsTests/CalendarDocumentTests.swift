@@ -43,7 +43,7 @@ import Vocabulary
         #expect(body.edited(with: spec, at: at(5)).eras == body.eras)
     }
 
-    @Test func `every fault of a calendar is named at once, with its place`() throws {
+    @Test func `all errors of a calendar are reported at once, with their positions`() throws {
         var transcript = ""
         for text in [
             #""workdays""#, #"{"weekday": ["mon"]}"#,
@@ -77,7 +77,7 @@ import Vocabulary
         #expect(error?.errors.map(\.pointer) == ["#/spec/exclude"])
     }
 
-    @Test func `bytes that are no calendar are faults, never a trap`() throws {
+    @Test func `invalid calendar bytes give errors, never a trap`() throws {
         for text in ["", "[]", "{}", #"{"spec":{},"eras":[{}]}"#, #"{"spec":{},"more":1}"#] {
             #expect(throws: FieldErrors.self, "\(text)") {
                 try CalendarDocument.decodeBody(Array(text.utf8))
@@ -85,7 +85,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what a job makes of calendars is checked, and told where`() throws {
+    @Test func `a job's use of calendars is checked, and errors have positions`() throws {
         var freeze = DayCalendar()
         freeze.periods = [try CalendarPeriod(parsing: "2026-12-20T18:00..2027-01-03T06:00")]
         let calendars = [

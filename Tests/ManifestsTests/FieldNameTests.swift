@@ -40,7 +40,7 @@ import Vocabulary
     ]
 
     /// Only names with an underscore are specific enough to search for.
-    @Test func `stands as a string in at most two files that people write`() throws {
+    @Test func `appears as a string in at most two hand-written files`() throws {
         let shapes = ManifestKind.allCases.map(\.shape) + [TenantSpec.format.shape]
         let names = Set(shapes.flatMap(\.allFields).map(\.name)).filter { $0.contains("_") }
         let files = try ProductText.all()

@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["notify", "alerts"])
-    func `leads to policies if it is about alerts`(name: String) {
+    func `points to policies if it is about alerts`(name: String) {
         let faults = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(.object(["shell": "true", name: "slack"]), zones: zones)
         }
@@ -44,7 +44,7 @@ import Vocabulary
             (["schedule": "friday night at 1am"], "saturday at 1am"),
         ] as [(Value, String)]
     )
-    func `is refused with the right place`(spec: Value, advice: String) {
+    func `is refused with a hint to the right place`(spec: Value, advice: String) {
         let faults = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(spec.with(["shell": "true"]), zones: zones)
         }

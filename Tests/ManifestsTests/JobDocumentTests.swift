@@ -56,7 +56,7 @@ func value(_ json: String) throws -> Value {
         #expect(written["where"] == ["tags": ["disk": "fast"], "nodes": ["n1", "n2"]])
     }
 
-    @Test func `a job as short as can be says only what it says`() throws {
+    @Test func `a minimal job is written without extra fields`() throws {
         for text in [#"{"shell":"true"}"#, #"{"retries":2,"shell":"true","timeout":"1m30s"}"#] {
             let spec = try JobDocument.decodeSpec(value(text), zones: zones)
             #expect(JSON.bytes(JobDocument.encodeSpec(spec)) == Array(text.utf8))
@@ -70,7 +70,7 @@ func value(_ json: String) throws -> Value {
         #expect(try JobDocument.decodeSpec(JobDocument.encodeSpec(spec), zones: zones) == spec)
     }
 
-    @Test func `what becomes of leftovers is kept if it is stated, even as the default`() throws {
+    @Test func `the leftovers setting is kept if it is stated, even as the default`() throws {
         for word in ["wait", "leave", "end"] {
             let text = #"{"shell":{"command":"a &","directory":"~","leftovers":"\#(word)"}}"#
             let spec = try JobDocument.decodeSpec(value(text), zones: zones)
@@ -134,7 +134,7 @@ func value(_ json: String) throws -> Value {
         }
     }
 
-    @Test func `bytes that are no job are faults, never a trap`() throws {
+    @Test func `invalid job bytes give errors, never a trap`() throws {
         for text in [
             "", "[]", "{}", "nul", #"{"spec":{}}"#, #"{"spec":{"shell":"x"},"eras":[1]}"#,
             #"{"spec":{"shell":"x"},"pause":{}}"#, #"{"spec":{"shell":"x"},"secret":1}"#,
@@ -158,7 +158,7 @@ func value(_ json: String) throws -> Value {
         }
     }
 
-    @Test func `every fault of a document is named at once, with its place`() throws {
+    @Test func `all errors of a document are reported at once, with their positions`() throws {
         var transcript = ""
         for text in Self.faulty {
             transcript += "\(text.split(separator: "\n").joined(separator: " "))\n"
@@ -219,7 +219,7 @@ func value(_ json: String) throws -> Value {
         #"{"shell": "x", "schedule": "@every 1h", "dst": {"gap": "skip"}}"#,
     ]
 
-    @Test func `a schedule that cannot be read is shown where`() throws {
+    @Test func `an invalid schedule is reported with its position`() throws {
         for (text, start) in [("0 25x * * *", 2), ("CRON_TZ=UTC  0 25x * * *", 15)] {
             let error = #expect(throws: FieldErrors.self) {
                 try JobDocument.decodeSpec(["shell": "x", "schedule": .string(text)], zones: zones)
@@ -231,7 +231,7 @@ func value(_ json: String) throws -> Value {
         }
     }
 
-    @Test func `a zone that does not exist is told where it stands`() throws {
+    @Test func `an unknown time zone is reported with its position`() throws {
         for (document, pointer) in [
             (["shell": "x", "schedule": "0 0 * * *", "time_zone": "Europe/Berln"], "time_zone"),
             (["shell": "x", "time_zone": "Europe/Berln"], "time_zone"),
@@ -245,7 +245,7 @@ func value(_ json: String) throws -> Value {
         }
     }
 
-    @Test func `bounds are kept, and said`() throws {
+    @Test func `bounds are enforced and reported`() throws {
         let long = String(repeating: "x", count: Limits.commandBytes + 1)
         let many = Dictionary(uniqueKeysWithValues: (0...256).map { ("V\($0)", Value.string("")) })
         let document: Value = [

@@ -130,7 +130,7 @@ import Vocabulary
         #expect(late.spec.schedule == "@weekly")
     }
 
-    @Test func `there and back again is one era where nothing else lay between`() {
+    @Test func `a change and its reversal are one era if nothing lay between them`() {
         let back = job.edited(with: spec("@daily"), at: at(10)).edited(with: job.spec, at: at(10))
         #expect(back.edited(with: spec("@daily"), at: at(20)).eras == [era("@hourly", until: 20)])
     }

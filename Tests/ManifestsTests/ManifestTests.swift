@@ -20,7 +20,7 @@ extension ManifestCheck {
 }
 
 @Suite struct `A manifest` {
-    @Test func `reads back what was written`() throws {
+    @Test func `round-trips`() throws {
         let written = try items(
             """
             - {kind: job, name: a/b, spec: {shell: x}}
@@ -48,7 +48,7 @@ extension ManifestCheck {
 }
 
 @Suite struct `A check without a cluster` {
-    @Test func `tells every object's faults apart`() throws {
+    @Test func `reports the errors of each object separately`() throws {
         let found = try check(
             """
             - {kind: job, name: a, tenant: shop, spec: {shell: x}}
@@ -72,7 +72,7 @@ extension ManifestCheck {
         try expectGolden(found.lines.map { $0 + "\n" }.joined(), named: "manifest.txt")
     }
 
-    @Test func `takes what is named and not brought for the cluster's`() throws {
+    @Test func `assumes that referenced objects outside the input are in the cluster`() throws {
         let found = try check(
             """
             - {kind: pool, name: here, spec: {limit: 1}}
@@ -99,7 +99,7 @@ extension ManifestCheck {
         #expect(try check("{kind: tenant, spec: {quotas: {\(quota.rawValue): 5}}}").lines == [])
     }
 
-    @Test func `finds every circle, also one that hangs on a job elsewhere`() throws {
+    @Test func `finds every cycle, even one that depends on a job elsewhere`() throws {
         let found = try check(
             """
             - {name: a, spec: {shell: x, after: [b, elsewhere]}}
@@ -116,7 +116,7 @@ extension ManifestCheck {
         )
     }
 
-    @Test func `holds manifests against those that they name`() throws {
+    @Test func `checks manifests against those that they refer to`() throws {
         let found = try check(
             """
             - {name: a, spec: {shell: x, schedule: '0 3 * * sun', calendar: {only: days}}}

@@ -22,8 +22,7 @@ import Vocabulary
         ("a \\\n -v &&\nb", "/bin/sh", ""),
         ("#!/usr/bin/env bash\nset -euo pipefail\na | b", "/usr/bin/env", ""),
     ])
-    func `runs as its first line says, or gets a note`(text: String, program: String, note: String)
-    {
+    func `runs by its shebang line, or gets a note`(text: String, program: String, note: String) {
         let task = ShellTask(command: text)
         let spec = JobSpec(task: .shell(task))
         #expect(task.effective.executable == program)

@@ -17,11 +17,11 @@ import Vocabulary
     }
 
     @Test(arguments: Manifest.Subject.allCases)
-    func `has a fresh page of each kind`(subject: Manifest.Subject) throws {
+    func `has an up-to-date page for each kind`(subject: Manifest.Subject) throws {
         try expectFresh(ReferencePage.text(of: subject), named: "\(subject.kindName).md")
     }
 
-    @Test func `has a fresh page of manifests, and a fresh copy of their schema`() throws {
+    @Test func `has an up-to-date page of manifests and copy of their schema`() throws {
         try expectFresh(ReferencePage.ofManifests, named: "manifest.md")
         let schema = String(decoding: JSON.bytes(Manifest.schema, pretty: true), as: UTF8.self)
         try expectFresh(schema + "\n", named: "manifest.schema.json")
@@ -39,21 +39,21 @@ import Vocabulary
     }
 
     @Test(arguments: Manifest.Subject.allCases)
-    func `has an example of each kind that Rota takes`(subject: Manifest.Subject) throws {
+    func `has a valid example of each kind`(subject: Manifest.Subject) throws {
         let example = try manifest(subject.example)
         #expect(example["kind"] == .string(subject.kindName))
         try subject.check(try #require(example["spec"]))
     }
 
     @Test(arguments: TaskKind.allCases)
-    func `has an example of each task that Rota takes`(kind: TaskKind) throws {
+    func `has a valid example of each task`(kind: TaskKind) throws {
         let spec = try #require(manifest(kind.example)["spec"])
         #expect(try JobSpec(checking: spec, zones: zones).task.kind == kind)
     }
 
     /// Some fields need others beside them, so each example is tried in many specs that are taken.
     @Test(.tags(.randomized), arguments: Manifest.Subject.allCases)
-    func `has an example of each field that Rota takes in its place`(subject: Manifest.Subject) {
+    func `has an example of each field that is valid in its place`(subject: Manifest.Subject) {
         var taken: Set<String> = []
         var refusals: [String: String] = [:]
         let count = subject == .object(.job) ? 9_000 : 600

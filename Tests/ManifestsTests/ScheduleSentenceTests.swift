@@ -173,7 +173,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
     }
 }
 
-@Suite struct `A classic slip` {
+@Suite struct `A common mistake` {
     @Test(arguments: [
         ("* 2 * * *", "every-minute"), ("* */2 * * *", "every-minute"),
         ("* * 1 * *", "every-minute"),

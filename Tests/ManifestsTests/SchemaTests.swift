@@ -20,7 +20,7 @@ import Vocabulary
     }
 
     @Test(arguments: Manifest.Subject.allCases)
-    func `takes every drawn spec that the reader takes`(subject: Manifest.Subject) throws {
+    func `accepts every generated spec that the reader accepts`(subject: Manifest.Subject) throws {
         let open = SchemaChecker(described(subject.spec))
         let count = subject == .object(.job) ? 4_000 : 600
         var taken = 0
@@ -41,7 +41,7 @@ import Vocabulary
     }
 
     @Test(arguments: Manifest.Subject.allCases)
-    func `takes the example and the default of every field`(subject: Manifest.Subject) {
+    func `accepts the example and the default of every field`(subject: Manifest.Subject) {
         let writer = JSONSchema(for: .checking, texts: .none)
         for field in subject.spec.allFields {
             let schema = writer.value(of: field)
@@ -60,7 +60,7 @@ import Vocabulary
         "[{name: a, spec: {shell: x}}, {kind: pool, name: b, spec: {limit: 1}}]",
         "{items: [{name: a, spec: {shell: x}}], next: null}",
     ])
-    func `takes what people may write`(yaml: String) throws {
+    func `accepts what people may write`(yaml: String) throws {
         #expect(strict.faults(of: try read(yaml)) == [])
     }
 
@@ -82,7 +82,10 @@ import Vocabulary
         ("{http: {url: null}}", "/spec/http/url type"),
         ("{http: {url: 'http://a', expect: [2xx-3xx]}}", "/spec/http/expect/0 pattern"),
     ])
-    func `has one fault for a mistake in a job, at its place`(spec: String, fault: String) throws {
+    func `gives one error for a mistake in a job, at its position`(
+        spec: String,
+        fault: String
+    ) throws {
         #expect(strict.faults(of: try read("{name: a, spec: \(spec)}")) == [fault])
     }
 
@@ -98,7 +101,7 @@ import Vocabulary
         ("{kind: policy, name: a, spec: {when: broken, channel: c}}", "/spec/when enum"),
         ("{kind: tenant, spec: {defaults: {shell: x}}}", "/spec/defaults/shell unknown"),
     ])
-    func `has one fault for a mistake elsewhere`(yaml: String, fault: String) throws {
+    func `gives one error for a mistake elsewhere`(yaml: String, fault: String) throws {
         #expect(strict.faults(of: try read(yaml)) == [fault])
     }
 

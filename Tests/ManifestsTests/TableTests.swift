@@ -77,7 +77,7 @@ import Vocabulary
         #expect(fields.subtracting(written) == Set(FileReference.table.names))
     }
 
-    @Test func `stops at so many faults, however long the way to them is`() {
+    @Test func `stops at the error limit, however long the paths are`() {
         let strangers = Dictionary(
             uniqueKeysWithValues: (0..<200_000).map { ("x\($0)", Value.null) }
         )
@@ -110,7 +110,7 @@ import Vocabulary
         #expect(text.hasSuffix("    time_zone: UTC\n    retries: 1\n"))
     }
 
-    @Test func `is shown in the order of its table, and free names by the alphabet`() {
+    @Test func `is shown in the order of its table, and free names alphabetically`() {
         let job: Value = [
             "spec": [
                 "retries": ["backoff": "2s", "limit": 1], "after": "load",
@@ -156,7 +156,7 @@ import Vocabulary
             ("payload: {name: 1}", ["payload": ["name": 1]]), ("umask: 27", ["umask": 27]),
         ] as [(String, Value)]
     )
-    func `keeps the letters of a number just where only text can stand`(
+    func `keeps the literal text of a number only where a string is required`(
         yaml: String,
         read: Value
     ) throws {

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 /// Values that look like numbers or flags, where a manifest has text.
-@Suite struct `Members that are text` {
+@Suite struct `String fields` {
     private static let written = [
         "2.0", "12e4", "+4930123456", "False", "0x1F", "-0", "1.10", "7e10", "0644", ".inf",
         "123456789012345678901234567890", "true", "8080",
@@ -15,25 +15,25 @@ import Vocabulary
     }
 
     @Test(arguments: written)
-    func `are read in YAML with the letters that were written`(text: String) throws {
+    func `keep their literal text in YAML`(text: String) throws {
         #expect(try environment("spec: {environment: {A: \(text)}}") == .string(text))
         #expect(try environment("spec: {environment: {A: '\(text)'}}") == .string(text))
     }
 
     @Test(arguments: ["2.0", "12e4", "true", "-0", "1.10", "123456789012345678901234567890"])
-    func `are read in JSON with the letters that were written`(text: String) throws {
+    func `keep their literal text in JSON`(text: String) throws {
         let json = Array(#"{"headers":{"A":\#(text)},"labels":[\#(text)]}"#.utf8)
         let read = try JSON.parse(json, texts: .ofManifests)
         #expect(read == ["headers": ["A": .string(text)], "labels": [.string(text)]])
     }
 
-    @Test func `are none in the spec of a Pod`() throws {
+    @Test func `do not apply in the spec of a Pod`() throws {
         let text = "spec: {pod: {labels: {a: 1}, spec: {name: 1}}}"
         let pod = try YAML.parse(Array(text.utf8), texts: .ofManifests).first?["spec"]?["pod"]
         #expect(pod == ["labels": ["a": "1"], "spec": ["name": 1]])
     }
 
-    @Test func `are told from others by where they stand`() throws {
+    @Test func `are distinguished from others by their position`() throws {
         let text = """
             name: 2024
             retries: 3

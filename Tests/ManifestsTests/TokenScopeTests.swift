@@ -46,7 +46,7 @@ import Vocabulary
         #expect(try read(brief) == scope)
     }
 
-    @Test func `is none without a name, a tenant and a known role`() throws {
+    @Test func `is invalid without a name, a tenant and a known role`() throws {
         let bodies = [
             "", #"{"role":"editor","tenant":"shop"}"#, #"{"name":"ci","role":"editor"}"#,
             #"{"name":"ci","role":"king","tenant":"shop"}"#,

@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Membership
 
-@Suite struct `A member's doubts about its clock` {
+@Suite struct `A member's clock skew check` {
     private func ms(_ numbers: Int64...) -> [Duration] { numbers.map { .milliseconds($0) } }
 
     @Test func `its clock is compared with the median of all, its own included`() {
@@ -17,7 +17,7 @@ import Vocabulary
         #expect(ClockWatch.offset(among: ms(5_000, 5_010, 4_990)) == .milliseconds(4_995))
     }
 
-    @Test func `people hear at 250 ms, the race is left beyond 500 and joined again at 400`() {
+    @Test func `warns at 250 ms, stops claiming beyond 500 ms and resumes at 400 ms`() {
         var watch = ClockWatch()
         func look(_ number: Int64?) -> ClockWatch.Update? {
             watch.update(among: number.map { ms($0, $0) } ?? [])
@@ -34,7 +34,7 @@ import Vocabulary
         #expect(look(nil) == .back(.zero))
     }
 
-    @Test func `where no majority of the clocks agrees, the middle one is doubted as well`() {
+    @Test func `also distrusts the median clock if no majority of clocks agrees`() {
         func news(_ others: [Duration]) -> ClockWatch.Update? {
             var watch = ClockWatch()
             return watch.update(among: others)

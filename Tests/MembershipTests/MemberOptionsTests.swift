@@ -30,7 +30,7 @@ import Testing
         return try MemberOptions.storeURL(invocation)
     }
 
-    @Test func `a store's file says the same as --store`() throws {
+    @Test func `a store setting in a file is equivalent to --store`() throws {
         let url = "sqlite://\(folder)/my data/store.db"
         for saved in [url, url + "\n", "\u{FEFF}# ours\r\n \(url)\r\n\r\n"] {
             #expect(try storeURL(saying: saved) == url)

@@ -28,7 +28,7 @@ import Vocabulary
         #expect(try GossipFiles.nextBootEpoch(folder.path("epoch")) >= before)
     }
 
-    @Test func `does not end the hold of a session, as a missing one does`() throws {
+    @Test func `does not end the hold of a session, unlike a missing file`() throws {
         let term = HoldDeadline(ofHoldFile: folder.path("hold"))
         #expect(term.hasPassed(at: SystemClock.monotonic))
         try makeUnreadable(term.path)

@@ -43,7 +43,7 @@ import Vocabulary
         ("https://{{to}}:{{secret}}@chat.example/{{to}}", "s", "https://b:s@chat.example/b"),
         ("https://{{secret}}.{{tenant}}.example?to={{to}}", "s", "https://s.acme.example?to=b"),
     ])
-    func `are filled where no secret goes astray`(url: String, secret: String, filled: String) {
+    func `are filled in where no secret can leak`(url: String, secret: String, filled: String) {
         let way = channel(.http, ["url": .string(url), "secret": .string(secret)])
         #expect(way.request(message(to: "b"), at: start).url == filled)
     }

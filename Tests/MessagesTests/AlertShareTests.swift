@@ -64,7 +64,7 @@ extension AlertMachine {
 }
 
 @Suite struct `A tenant's share of alerts` {
-    @Test func `holds up no other tenant, and everybody is told once in the end`() {
+    @Test func `blocks no other tenant, and every recipient is eventually notified once`() {
         var alerts = AlertMachine(policies: 8)
         alerts.fail("backup", in: "shop")
         alerts.fail("payroll", in: "bank", second: 1)
@@ -77,7 +77,7 @@ extension AlertMachine {
         #expect(told.count == 400 && Set(told).count == 400)
     }
 
-    @Test func `tells every alert before its end, also if the end comes halfway`() {
+    @Test func `sends every alert before its recovery, even if that comes halfway`() {
         var alerts = AlertMachine(policies: 4)
         alerts.fail("backup", in: "shop")
         var messages = Array(alerts.rounds(atMost: 2).joined())
@@ -99,7 +99,7 @@ extension AlertMachine {
         #expect(alerts.rounds().isEmpty)
     }
 
-    @Test func `stores repeated failures in portions, and forgets none`() {
+    @Test func `stores repeated failures in batches, and forgets none`() {
         var alerts = AlertMachine(policies: 1)
         for second in 0...1 {
             _ = alerts.takeChanges()

@@ -73,7 +73,7 @@ extension AlertMachine {
 }
 
 @Suite struct Alerts {
-    @Test func `leave in the standard words if their template comes to too much`() {
+    @Test func `use the default text if their template expands beyond the limit`() {
         let failed = run(.failed, 1)
         let incident = Incident(
             failed.topic(.failed),
@@ -94,7 +94,7 @@ extension AlertMachine {
         #expect(title(repeats: 400).hasPrefix("FAILED backup: xxx"))
     }
 
-    @Test func `tell each flip once, also several between two looks`() {
+    @Test func `report each state change once, even several between two checks`() {
         var alerts = AlertMachine(policy: [:])
         #expect(alerts.notified(1, after: run(.succeeded, 0), run(.killed, 1)) == [])
         #expect(
@@ -120,7 +120,7 @@ extension AlertMachine {
         #expect(successor.notified(400) == ["ada ok"])
     }
 
-    @Test func `of a skip are not ended by an earlier start that is read again`() {
+    @Test func `of a skip are not ended by an earlier start that is replayed`() {
         var alerts = AlertMachine(policy: ["when": "not-started"])
         var other = run(.succeeded, 1)
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .misfire)
@@ -135,8 +135,7 @@ extension AlertMachine {
     }
 
     @Test
-    func `wait for the last retry where the store does not say, and for as many failures as asked`()
-    {
+    func `wait for the last retry if the store gives no hint, and for the failure count`() {
         var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
         job.retries.limit = 1
         #expect(
@@ -163,7 +162,7 @@ extension AlertMachine {
         #expect(notified == [["ada"], []])
     }
 
-    @Test func `escalate until acknowledged, and tell the end to exactly those who were told`() {
+    @Test func `escalate until acknowledged, and send the recovery to exactly those alerted`() {
         var alerts = AlertMachine(policy: [
             "escalate": [["after": "1m", "to": "bob"], ["after": "1m", "to": "eve"]]
         ])
@@ -182,7 +181,7 @@ extension AlertMachine {
         #expect(alerts.incidents.isEmpty)
     }
 
-    @Test func `hold back in quiet hours, and remind once a day`() {
+    @Test func `are held in quiet hours, and remind once a day`() {
         // It is 23:13:20 there.
         var alerts = AlertMachine(policy: ["quiet": "23:00-01:00", "repeat": "1d"])
         #expect(alerts.notified(0, after: run(.failed, 0)) == [])
@@ -214,7 +213,7 @@ extension AlertMachine {
     }
 
     @Test(arguments: [RunState.failed, .succeeded])
-    func `that were refused count as untold`(next: RunState) {
+    func `that were refused count as not sent`(next: RunState) {
         var alerts = AlertMachine(policy: [:])
         alerts.ended(run(.failed, 0), of: plainJob)
         for message in alerts.takeMessages(at: start, silences: [], offset: { _, _ in 0 }) {
@@ -259,7 +258,7 @@ extension AlertMachine {
         #expect(named.sorted() == names.sorted())
     }
 
-    @Test func `do not try again what was withdrawn on its way`() {
+    @Test func `do not retry a message that was withdrawn in flight`() {
         var queue = ChannelQueue()
         queue.messages = [message()]
         _ = queue.start(channel(.mail), at: start)
@@ -283,7 +282,7 @@ extension AlertMachine {
         }
     }
 
-    @Test func `keep to the rate from one notifier to the next`() {
+    @Test func `keep to the rate limit across a change of notifier`() {
         var queue = ChannelQueue()
         let sent = [0, 1, 2, 59, 62].map { second in
             queue = ChannelQueue(sendRate: queue.sendRate)
@@ -294,7 +293,8 @@ extension AlertMachine {
     }
 
     @Test(arguments: ChannelType.allCases)
-    func `repeat what had no answer and say so, unless it costs`(_ type: ChannelType) {
+    func `resend an unanswered message and say so, unless sending costs money`(_ type: ChannelType)
+    {
         var queue = ChannelQueue()
         queue.messages = [message()]
         _ = queue.start(channel(type), at: start)
@@ -304,7 +304,7 @@ extension AlertMachine {
         #expect(title == ([.sms, .call].contains(type.medium) ? nil : " (possibly sent before)"))
     }
 
-    @Test func `never let the end overtake its alert, and give up old news`() {
+    @Test func `never let the recovery overtake its alert, and drop stale messages`() {
         var (alerts, queue) = (AlertMachine(), ChannelQueue())
         alerts.rules = rules([:], type: "pagerduty")
         for each in [run(.failed, 0), run(.succeeded, 1)] { alerts.ended(each, of: plainJob) }

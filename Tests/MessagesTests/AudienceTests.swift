@@ -53,7 +53,7 @@ extension AlertMachine {
             (["when": "late"], false),
         ] as [([String: Value], Bool)]
     )
-    func `is whom the notifier tells`(policy: [String: Value], isTold: Bool) {
+    func `matches the recipients that the notifier uses`(policy: [String: Value], isTold: Bool) {
         var machine = machine(policy, owner: "Ada")
         var coverage = AlertCoverage(machine.rules)
         let audience = machine.rules.audience(of: job, owner: "Ada", labels: ["Nightly"])
@@ -73,7 +73,7 @@ extension AlertMachine {
         #expect(audience.map(\.failuresInARow) == [2, 2, 2])
     }
 
-    @Test func `is nobody where mail goes to an owner without an address`() {
+    @Test func `is empty if mail goes to an owner without an address`() {
         var coverage = AlertCoverage(rules(["channel": "mail", "to": "{{owner}}"]))
         let covered = ["", "ada@x.example", "billing"].map {
             coverage.covers(job, owner: $0, labels: [])
@@ -81,7 +81,7 @@ extension AlertMachine {
         #expect(covered == [false, true, false])
     }
 
-    @Test func `has nobody of another tenant`() {
+    @Test func `includes no recipient of another tenant`() {
         #expect(rules([:], in: "shop").audience(of: job, owner: "", labels: []).isEmpty)
     }
 }

@@ -21,7 +21,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
 }
 
 @Suite struct Channels {
-    @Test func `sign as DingTalk wants it`() {
+    @Test func `sign as DingTalk requires`() {
         let robot = channel(
             .dingtalk,
             ["url": "https://chat/?t=1", "secret": "SEC0123456789abcdef"]
@@ -33,7 +33,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         )
     }
 
-    @Test func `sign as Feishu wants it`() throws {
+    @Test func `sign as Feishu requires`() throws {
         let body = try JSON.parse(
             channel(.feishu, ["secret": "rota-demo-secret"]).request(message(), at: start).body
         )
@@ -41,7 +41,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         #expect(body["timestamp"] == "1700000000")
     }
 
-    @Test func `sign as Standard Webhooks want it`() {
+    @Test func `sign as Standard Webhooks require`() {
         let hook = channel(.webhook, ["secret": "whsec_cm90YS1kZW1vLXNlY3JldC0yNC1ieXRl"])
         let body = #"{"type":"run.failed","data":{"job":"backup"}}"#.utf8Bytes
         #expect(
@@ -50,7 +50,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         )
     }
 
-    @Test func `sign as Aliyun wants it`() {
+    @Test func `sign as Aliyun requires`() {
         let sms = channel(
             .aliyunSMS,
             [
@@ -117,7 +117,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
             http refused 200 {"messages":[{"status":"4"}]}
             """.split(separator: "\n")
     )
-    func `read what providers answer`(_ line: Substring) throws {
+    func `parse the responses of providers`(_ line: Substring) throws {
         let words = line.split(separator: " ", maxSplits: 3).map(String.init)
         let type = try #require(ChannelType(rawValue: words[0]))
         let spec: Value =
@@ -130,7 +130,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
     }
 
     @Test(arguments: ChannelType.allCases.filter { $0.medium != .mail })
-    func `go by the status, and show no secret`(_ type: ChannelType) {
+    func `decide by the status, and show no secret`(_ type: ChannelType) {
         let way = channel(type, ["url": "https://host/hook?key=hunter2a", "secret": "hunter2b"])
         let tries = [302, 400, 408, 429, 503].map {
             way.outcome(.init(status: $0, body: "hunter2a hunter2b", retryAfter: "7"))
@@ -148,7 +148,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
     }
 
     @Test(arguments: [Markup.plain, .markdown, .slack, .telegram])
-    func `cut the output first, and never the link`(_ markup: Markup) {
+    func `truncate the output first, and never the link`(_ markup: Markup) {
         var document = MessageDocument(title: "FAILED backup", text: "disk full")
         (document.code, document.links) = (
             String(repeating: "失<👩‍🔧", count: 900) + "end",

@@ -28,7 +28,7 @@ import Vocabulary
         "ada@ｘ.example", "ada@ü@x.example", "Ada <ada@x.example>",
         "ada@" + String(repeating: "ü", count: 60),
     ])
-    func `is refused as a recipient unless it is one sure address`(written: String) {
+    func `is refused as a recipient unless it is one unambiguous address`(written: String) {
         #expect(Channel.sendmail.validationError(ofRecipient: written) != nil)
     }
 
@@ -48,7 +48,7 @@ import Vocabulary
     @Test(arguments: [
         "Rota\r\nBcc: b@x.example <a@x.example>", "Rota <a b>", "Rota <>", "Rota a@b",
     ])
-    func `of a sender can begin no header`(written: String) {
+    func `of a sender cannot inject a header`(written: String) {
         #expect(Mailbox(sender: written) == nil)
     }
 }

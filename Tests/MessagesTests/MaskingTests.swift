@@ -3,7 +3,7 @@ import Vocabulary
 
 @testable import Messages
 
-@Suite struct `What a provider repeats` {
+@Suite struct `Text that a provider echoes` {
     @Test(arguments: [
         #"a/b&c"d e"#, "a%2Fb%26c%22d%20e", #"a/b&c\"d e"#, #"a\/b&c\"d e"#, "a/b&amp;c&#34;d e",
         "YS9iJmMiZCBl",
@@ -13,7 +13,7 @@ import Vocabulary
         #expect(way.masking("bad key <\(form)>") == "bad key <***>")
     }
 
-    @Test func `shows no rest of a secret that holds another`() {
+    @Test func `shows no remainder of a secret that contains another`() {
         let way = channel(.dingtalk, ["url": "https://host/hunter2-and-more", "secret": "hunter2"])
         #expect(way.masking("no hunter2-and-more at host") == "no *** at host")
     }

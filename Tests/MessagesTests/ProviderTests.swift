@@ -23,7 +23,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
     return try JSON.parse(request.body)
 }
 
-@Suite struct `A provider's answer` {
+@Suite struct `A provider's response` {
     private let hook = channel(.webhook, ["url": "http://127.0.0.1:9"])
 
     @Test(
@@ -34,7 +34,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
             ("Tue, 14 Nov 9223372036854775807 22:15:20 GMT", nil), ("soon", nil),
         ] as [(String, Int?)]
     )
-    func `may ask for quiet until a date`(date: String, seconds: Int?) {
+    func `may ask to retry after a date`(date: String, seconds: Int?) {
         let answer = ChannelResponse(status: 503, body: "", retryAfter: date, at: start)
         #expect(hook.outcome(answer).pause == seconds.map { .seconds($0) })
     }
@@ -54,7 +54,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(!channel(.slack, ["url": "http://127.0.0.1:9"]).outcome(gone).isFinal)
     }
 
-    @Test func `of several replicas counts as that which came furthest`() {
+    @Test func `of several replicas counts as the most successful one`() {
         let denied = Attempt.hostFailure(.refused, "denied")
         let taken = Attempt(ofReplicas: [denied, Attempt(.sent, "200")])
         #expect(taken == Attempt(.sent, "1 of 2 replicas accepted it: 200"))
@@ -82,7 +82,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(plain.text(at: "payload.source") == "rota/acme" && plain["links"] == nil)
     }
 
-    @Test func `goes no faster than PagerDuty takes it`() {
+    @Test func `keeps to PagerDuty's rate limit`() {
         #expect(ChannelType.pagerduty.standardRate == 120)
         #expect(ChannelType.alertmanager.standardRate == 600)
     }
@@ -148,11 +148,11 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         "c2l4dGVlbiBieXRlcyEhIQ==", "c2l4dGVlbiBieXRlcyEhIQ", "whsec_c2l4dGVlbiBieXRlcyEhIQ",
         "c2l4dGVlbiBieXRlcyEhIR",
     ])
-    func `is signed by a secret's letters, and by what they mean in base64`(secret: String) {
+    func `is signed with a secret both as text and as decoded base64`(secret: String) {
         #expect(signatures(by: secret) == [Array(secret.utf8), Self.key].map(signature))
     }
 
-    @Test func `is signed once where a secret has one meaning`() {
+    @Test func `is signed once if a secret has only one interpretation`() {
         #expect(signatures(by: "whsec_c2l4dGVlbiBieXRlcyEhIQ==") == [signature(by: Self.key)])
         for secret in ["open-sesame", "abcde", "ab=c", "=="] {
             #expect(signatures(by: secret) == [signature(by: Array(secret.utf8))])
@@ -168,7 +168,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
     }
 }
 
-@Suite struct `What people hear and read` {
+@Suite struct `The text of calls and chats` {
     private func twiML(_ message: Message) -> String {
         let request = channel(.twilioCall, ["url": "http://127.0.0.1:9"]).request(
             message,
@@ -184,7 +184,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(twiML(alert(["recovered": true])).contains(last.inURL))
     }
 
-    @Test func `has no underscore or tilde that a chat would take for markup`() throws {
+    @Test func `has no underscore or tilde that a chat would read as markup`() throws {
         var note = message("~~__init__.py of load_2_eu_")
         note.document.links = [.init("Run", "https://rota.example/a_b")]
         let shown = ["～～＿＿init＿＿.py of load_2_eu＿", "[Run](https://rota.example/a_b)"]

@@ -24,7 +24,7 @@ import Vocabulary
     }
 
     @Test(arguments: [nil, Duration.seconds(60)])
-    func `do not wait for the time by which the clock was set back`(pause: Duration?) {
+    func `do not wait for the amount by which the clock was set back`(pause: Duration?) {
         var queue = putOff(for: pause)
         #expect(queue.start(channel(.mail), at: dayBefore) != nil)
     }
@@ -38,7 +38,7 @@ import Vocabulary
         #expect(queue.start(channel(.mail), at: dayBefore) != nil)
     }
 
-    @Test func `forget a pause from the future, so that it does not come back`() {
+    @Test func `discard a pause dated in the future, so that it does not return`() {
         var queue = putOff(for: .seconds(60))
         #expect(queue.isLimiterIdle(at: dayBefore))
         _ = queue.start(channel(.mail), at: dayBefore)

@@ -5,7 +5,7 @@ import Vocabulary
 @testable import Messages
 
 /// What these are to catch: a job that is called well while it is not, or the other way round.
-@Suite struct `Whether a job stands well` {
+@Suite struct `A job's health` {
     /// One job without any policy, whose runs are claimed in the order of their fences.
     private struct RunSequence {
         var alerts = AlertMachine()
@@ -68,7 +68,7 @@ import Vocabulary
         }
     }
 
-    @Test func `goes by the store's word on another attempt, whatever the job says`() {
+    @Test func `follows the store on whether a retry comes, whatever the job says`() {
         var runSequence = RunSequence()
         runSequence.end(runSequence.run(.failed, fence: 1), .attempt)
         runSequence.end(runSequence.run(.lost, fence: 2), .attempt)
@@ -78,14 +78,14 @@ import Vocabulary
         #expect(runSequence.open == [.lost])
     }
 
-    @Test func `is not troubled by the kill of its chain`() {
+    @Test func `is not affected by the kill of its chain`() {
         var runSequence = RunSequence()
         runSequence.job.flow.after = ["slow": .succeeded]
         runSequence.skip(.after, step: FlowStep(.passed, .killed))
         #expect(runSequence.open == [])
     }
 
-    @Test func `is not fixed by a run that began before the failure, nor by a kill`() {
+    @Test func `is not restored by a run that began before the failure, nor by a kill`() {
         var runSequence = RunSequence()
         runSequence.end(.failed, fence: 2)
         runSequence.end(.succeeded, fence: 1)
@@ -95,7 +95,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `needs all parts of a later instant, and counts an instant once`() {
+    @Test func `needs all shards of a later scheduled time, and counts each time once`() {
         var runSequence = RunSequence()
         runSequence.end(runSequence.run(.failed, fence: 2, instant: 1, part: 1), .shardsPending)
         runSequence.end(runSequence.run(.failed, fence: 3, instant: 1, part: 2), .finished(.failed))
@@ -125,7 +125,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `is kept apart for each of its schedules, for as long as it has that`() {
+    @Test func `is tracked for each of its schedules, while it has that schedule`() {
         var runSequence = RunSequence()
         runSequence.job.flow.scheduleParameters = [["site": "a"], ["site": "b"], ["site": "c"]]
         runSequence.end(.failed, fence: 1, schedule: 1)
@@ -139,7 +139,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `is fixed by any schedule once all have the same parameters`() {
+    @Test func `is restored by any schedule once all have the same parameters`() {
         var runSequence = RunSequence()
         runSequence.job.flow.scheduleParameters = [["site": "a"], ["site": "b"]]
         runSequence.end(.failed, fence: 1, schedule: 0)
@@ -148,7 +148,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `is fixed only by the part that has failed, where the store does not say more`() {
+    @Test func `is restored only by the failed shard, unless the store says more`() {
         var runSequence = RunSequence()
         runSequence.end(runSequence.run(.failed, fence: 1, instant: 0, part: 1), .unrecorded)
         runSequence.end(runSequence.run(.succeeded, fence: 2, instant: 0, part: 2), .unrecorded)
@@ -189,7 +189,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `is told with a command that names its tenant`() throws {
+    @Test func `is reported with a command that names its tenant`() throws {
         var runSequence = RunSequence()
         runSequence.end(.failed, fence: 1)
         let incident = try #require(runSequence.alerts.incidents.values.first)
@@ -199,7 +199,7 @@ import Vocabulary
         #expect(values.contains("rota incident ack \(incident.id) --tenant acme"))
     }
 
-    @Test func `says nothing of a new job of the same name`() {
+    @Test func `does not carry over to a new job of the same name`() {
         var runSequence = RunSequence()
         runSequence.end(.failed, fence: 1)
         runSequence.uid = UID("another")
@@ -208,7 +208,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(RunState.succeeded, "RECOVERED etl"), (.timedOut, "CLOSED etl")])
-    func `after a run that was too long is said by how that has ended`(
+    func `after an overlong run depends on how that run ended`(
         state: RunState,
         title: String
     ) throws {
@@ -244,7 +244,7 @@ import Vocabulary
         )
     }
 
-    @Test func `is not in its own way if it has a cooldown`() {
+    @Test func `does not count a self-overlap if it has a cooldown`() {
         var runSequence = RunSequence()
         runSequence.job.flow.cooldown = .seconds(60)
         runSequence.skip(.overlap)
@@ -253,7 +253,7 @@ import Vocabulary
         #expect(runSequence.open == [.notStarted])
     }
 
-    @Test func `is out of its own way only once a later run has gone well in time`() {
+    @Test func `recovers from a self-overlap only once a later run succeeds in time`() {
         var runSequence = RunSequence()
         runSequence.skip(.overlap)
         runSequence.end(.killed, fence: 150)
@@ -262,7 +262,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
-    @Test func `shows a chain that a pause has cut once the pause is over`() {
+    @Test func `shows a chain that a pause interrupted once the pause is over`() {
         var runSequence = RunSequence()
         runSequence.job.schedule = "@daily"
         runSequence.skip(.paused)

@@ -94,7 +94,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(text(MessageDocument(try parsed(odd)).value) == fixed)
     }
 
-    @Test func `of an attempt has an outcome, be it unknown`() throws {
+    @Test func `of an attempt has an outcome, even if that is unknown`() throws {
         var attempt = Attempt(.later, "429")
         attempt.pause = .seconds(90)
         attempt.providerID = "p"
@@ -144,7 +144,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(delivery.expiredAttempt(at: uptime(100))?.outcome == .later)
     }
 
-    @Test func `of an incident has whom it has told`() throws {
+    @Test func `of an incident lists the recipients that were notified`() throws {
         var incident = Incident(.init(.noNode, "etl", in: "shop"), since: second(1), reason: "why")
         incident.labels = ["l"]
         incident.count = 2

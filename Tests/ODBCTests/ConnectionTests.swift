@@ -7,7 +7,7 @@ import Testing
 @Suite(.tags(.integration)) struct `A connection through ODBC` {
     static let databases = TestDatabase.Kind.allCases
 
-    @Test(arguments: databases) func `answers rows, NULL and texts of every script`(
+    @Test(arguments: databases) func `returns rows, NULL and texts of every script`(
         kind: TestDatabase.Kind
     ) throws {
         let database = try TestDatabase(kind)
@@ -115,7 +115,7 @@ import Testing
         if kind == .postgres { #expect(error?.state == "42P01") }
     }
 
-    @Test func `says why there is none, without the password`() throws {
+    @Test func `reports why connecting failed, without the password`() throws {
         let error = #expect(throws: ODBCError.self) {
             let text = ODBCConnectionString(
                 "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=1;Uid=a;Database=b",

@@ -59,7 +59,7 @@ final class BigOrderTests: Sendable {
         }
     }
 
-    @Test func `trust and kills wait behind one order at most, and tenants take turns`()
+    @Test func `trust and kill messages wait behind at most one order, and tenants alternate`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
@@ -82,7 +82,7 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `an order that waits is killed where it is, and other words follow it`()
+    @Test func `a queued order is killed in the queue, and other messages follow it`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder, on: loop)
@@ -97,7 +97,8 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `an order that no runner would take fails, and the next one goes`() async throws {
+    @Test func `an order that no runner would accept fails, and the next one is sent`() async throws
+    {
         let runner = try ScriptedRunner(in: folder, on: loop)
         var huge = order(of: "bank", bytes: 1)
         huge.grant.inputs["parameters.a"] = String(repeating: "x", count: LineChannel.lineLimit)
@@ -108,7 +109,8 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `a runner hears of trust and kills while it decodes an order`() async throws {
+    @Test func `a runner receives trust and kill messages while it decodes an order`() async throws
+    {
         let runner = try await RunnerFixture(folder: folder)
         let open = RunOrder.shell("sleep 60")
         await runner.world.manager.start(open)

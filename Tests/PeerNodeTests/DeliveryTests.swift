@@ -49,7 +49,8 @@ final class `A delivery to the runner`: Sendable {
         #expect(late.outcome == .later && !late.isHostFailure)
     }
 
-    @Test func `is kept from one of release 0.2.0 that would overlook a field`() async throws {
+    @Test func `is withheld from a runner of release 0.2.0 that would ignore a field`() async throws
+    {
         let runner = try ScriptedRunner(
             in: folder.path("data"),
             on: loop,
@@ -66,7 +67,7 @@ final class `A delivery to the runner`: Sendable {
         await link.close()
     }
 
-    @Test func `does not outlast its link`() async throws {
+    @Test func `does not outlast its connection`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
         let link = link(timeLimit: .seconds(600))
         await link.open()
@@ -78,7 +79,7 @@ final class `A delivery to the runner`: Sendable {
         #expect(await attempt.outcome == .unknown)
     }
 
-    @Test func `is given up once the runner answers no more, which may not send it then`()
+    @Test func `is abandoned when the runner stops responding, and must not be sent later`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
@@ -99,7 +100,7 @@ final class `A delivery to the runner`: Sendable {
 }
 
 @Suite(.tags(.integration))
-final class `The pulse of a runner`: Sendable {
+final class `The liveness of a runner`: Sendable {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")
     private let link: RunnerConnection
@@ -123,7 +124,7 @@ final class `The pulse of a runner`: Sendable {
         return nil
     }
 
-    @Test func `is gone ten seconds after a question, and back with its answer`() async throws {
+    @Test func `is lost ten seconds after a ping, and restored by the reply`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
         await link.open()
         #expect(await looksUntilSilent() == 26)
@@ -133,7 +134,7 @@ final class `The pulse of a runner`: Sendable {
         await link.close()
     }
 
-    @Test func `is gone if no runner ever starts`() async {
+    @Test func `is lost if no runner ever starts`() async {
         #expect(await looksUntilSilent() == 26)
     }
 }
@@ -159,7 +160,7 @@ final class `The pulse of a runner`: Sendable {
         return (attempt, askedCount)
     }
 
-    @Test func `goes on to the next where the fault is that node's own`() async throws {
+    @Test func `moves on to the next node if the fault is local to that node`() async throws {
         let denied = MessageRelay.Reply.tried(.hostFailure(.refused, "denied"))
         let sent = Attempt(.sent, "")
         #expect(try await offer([denied, .tooOld, .tried(sent)]) == (sent, 3))
@@ -167,7 +168,7 @@ final class `The pulse of a runner`: Sendable {
         #expect(try await offer([.tooOld]) == (nil, 1))
     }
 
-    @Test func `goes no further once it may have been sent`() async throws {
+    @Test func `is not passed on once it may have been sent`() async throws {
         let replies: [MessageRelay.Reply] = [.tried(.hostFailure(.unknown, "hung")), .tooOld]
         #expect(try await offer(replies) == (Attempt(.unknown, "hung"), 1))
     }

@@ -55,7 +55,7 @@ import Vocabulary
         try FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test func `what was deleted while the list could not be read goes with the next reading`()
+    @Test func `jobs deleted while the list was unreadable are removed by the next read`()
         async throws
     {
         let holder = RecordingConsumer()
@@ -86,7 +86,7 @@ import Vocabulary
         }
     }
 
-    @Test func `nothing is taken back before the list has been read to its end`() async throws {
+    @Test func `no job is removed before the list has been read to its end`() async throws {
         let holder = RecordingConsumer()
         let names = (10..<40).map { "job-\($0)" }
         var list = WrittenList()
@@ -106,7 +106,7 @@ import Vocabulary
         }
     }
 
-    @Test func `an edit that cannot be read takes its job away until one comes that can be`()
+    @Test func `an unreadable edit removes its job until a readable one arrives`()
         async throws
     {
         let holder = RecordingConsumer()
@@ -139,7 +139,7 @@ import Vocabulary
         }
     }
 
-    @Test func `the dispatcher lets go of all jobs but those it is told of`() async throws {
+    @Test func `the dispatcher drops all jobs except the listed ones`() async throws {
         let loop = EventLoop(name: "test")
         let scheduler = SchedulerMachine(
             me: NodeName("n1"),

@@ -51,7 +51,7 @@ import Vocabulary
         return orders
     }
 
-    @Test func `a neighbour that does not answer is asked no more in this turn`() async throws {
+    @Test func `a neighbour that does not respond is not asked again in this round`() async throws {
         let copier = copier()
         _ = try await print(40, for: copier)
         // Nobody listens there.
@@ -86,7 +86,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(501, true, [500, 1]), (3, false, [3, 0, 0, 0])])
-    func `short logs go together, and one by one to an older release`(
+    func `short logs are batched, but sent one by one to an older release`(
         count: Int,
         takesBatches: Bool,
         expected: [Int]
@@ -277,7 +277,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a copy goes when its job's logs do`() async throws {
+    @Test func `a copy is deleted with its job's logs`() async throws {
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -304,7 +304,7 @@ import Vocabulary
         #expect(try await logCopies.prune(at: now.advanced(by: .seconds(86_400 * 366))) == 1)
     }
 
-    @Test func `only a log that is not there is not found`() {
+    @Test func `only a missing log is reported as not found`() {
         let run = RunID("01RUN")
         #expect(Problem(LogError.noSuchLog(run)).kind == .notFound)
         for error in [LogError.unavailable("x"), .full("x"), .closed(run), .misconfigured("x")] {

@@ -66,7 +66,7 @@ import Vocabulary
         parts.eventQueue.post(.session(.trusted(session, until: until)))
     }
 
-    @Test func `trust passes pending starts that the store is slow to tell of`() async throws {
+    @Test func `a trust update overtakes a slow read of pending starts`() async throws {
         try await carrying { parts in
             let pendingStarts = NodeEvent.gossip(.signal(.pendingStarts, from: NodeName("n2")))
             parts.eventQueue.post(pendingStarts)
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(store.asked == 2)
     }
 
-    @Test func `trust passes a session's note that waits for the store`() async throws {
+    @Test func `a trust update overtakes a session's note that waits for the store`() async throws {
         try await carrying { parts in
             trust(parts, for: .zero)
             trust(parts, for: .seconds(3_600))
@@ -130,7 +130,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a node that waits for its runner ends when it is told to`() async throws {
+    @Test func `a node that waits for its runner exits when it is told to`() async throws {
         let loop = EventLoop(name: "test")
         let launches = Mutex(0)
         let parts = try await parts(

@@ -21,7 +21,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         outage.finishWriting(hasSucceeded: isStored)
     }
 
-    @Test mutating func `needs the promise of every peer, and counts from the question`() {
+    @Test mutating func `needs the promise of every peer, and counts from the request`() {
         list(peers)
         #expect(outage.nextQuestion(after: at(1)) == at(3))
         #expect(outage.ask(at: at(3)) == [NodeName("n1"), NodeName("n2")])
@@ -97,7 +97,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
 @Suite struct `A node without renewals` {
     @Test(arguments: [false, true])
-    func `goes on and promises, unless its store has lost writes`(isRejected: Bool) {
+    func `continues and gives promises, unless its store has lost writes`(isRejected: Bool) {
         let settings = modified(SessionSettings()) { $0.extendsInOutages = true }
         var machine = SessionMachine(settings: settings, at: .boot)
         let opening: [SessionMachine.Event] = [

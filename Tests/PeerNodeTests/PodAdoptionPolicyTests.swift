@@ -4,7 +4,7 @@ import Vocabulary
 @testable import PeerNode
 
 /// What these are to catch: a Pod that wanders between nodes, and one that nobody takes.
-@Suite struct `The custody of Pods` {
+@Suite struct `The adoption of Pods` {
     private var adoptionPolicy = PodAdoptionPolicy()
     private var pod = PodReference(site: PodTask(anyOf: "prod").site, name: "a-r1")
     private let run = RunID("r2")
@@ -25,12 +25,13 @@ import Vocabulary
         }
     }
 
-    @Test mutating func `tries a Pod ever more seldom, and forgets that in time`() {
+    @Test mutating func `retries a Pod with growing back-off, which is eventually reset`() {
         #expect(adoptionTimes(in: 0..<250) == [0, 15, 45, 105, 165, 225])
         #expect(adoptionTimes(in: 2_000..<2_020) == [2_000, 2_015])
     }
 
-    @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
+    @Test
+    mutating func `keeps Pods in a drain that no other node has adopted, until the next drain`() {
         pod.unwatchedSince = Instant(unixSeconds: 100)
         #expect(adoptionTimes(in: 100..<120, isDraining: true) == [115])
         #expect(!adoptionPolicy.shouldHandOver(of: run, in: "prod"))
@@ -41,7 +42,7 @@ import Vocabulary
         }
     }
 
-    @Test mutating func `hands Pods on after three silent probes in a row`() {
+    @Test mutating func `hands Pods over after three unanswered probes in a row`() {
         let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
             adoptionPolicy.recordProbe(silent: [cluster])
             return adoptionPolicy.shouldHandOver(of: run, in: "prod")

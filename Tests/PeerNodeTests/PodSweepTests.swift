@@ -7,7 +7,7 @@ import Vocabulary
 @testable import PeerNode
 
 /// What these are to catch: a healthy Pod that is removed, or an exit code that nobody has read.
-@Suite struct `The sweep of Pods` {
+@Suite struct `The garbage collection of Pods` {
     private let store = InMemoryLeaseStore { .epoch }
     private let job = UID("uid-a")
     private let session: SessionID

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct `The reference of rota-node` {
-    @Test func `is what its table says`() throws {
+    @Test func `matches its command table`() throws {
         let page = NodeCommand.table.daemonReferencePage
         try expectGolden(page, named: "../../../docs/reference/rota-node.md")
     }

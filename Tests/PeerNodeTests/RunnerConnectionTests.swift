@@ -47,7 +47,9 @@ final class RunnerLinkTests: Sendable {
         return link
     }
 
-    @Test func `a run is reported over the line, and forgotten once it is recorded`() async throws {
+    @Test func `a run is reported over the connection, and forgotten once it is recorded`()
+        async throws
+    {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let order = RunOrder.shell("exit 3")
@@ -196,7 +198,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `no runner is given more secrets than its line takes`() async throws {
+    @Test func `no runner is given more secrets than its connection can carry`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         var order = RunOrder.shell("true")
@@ -207,7 +209,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
+    @Test func `a runner that no longer speaks the node's protocol keeps its runs to itself`()
         async throws
     {
         let next = runnerProtocolVersions.newest + 1
@@ -228,7 +230,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a broken line loses no run and no report`() async throws {
+    @Test func `a broken connection loses no run and no report`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let gate = folder + "/gate"
@@ -274,7 +276,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `an order that a runner never got is given again`() async throws {
+    @Test func `an order that a runner never received is resent`() async throws {
         let first = try await RunnerFixture(folder: folder)
         let link = await link()
         await first.cut()
@@ -287,7 +289,7 @@ final class RunnerLinkTests: Sendable {
         await second.end()
     }
 
-    @Test func `a callback that nobody waits for is said to be unknown`() async throws {
+    @Test func `a callback that no run waits for is reported as unknown`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let outcome = CallbackOutcome(succeeded: true)
@@ -324,7 +326,9 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a callback is answered at once when its runner goes without a word`() async throws {
+    @Test func `a callback is answered at once when its runner exits without replying`()
+        async throws
+    {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
         let runner = UnresponsiveRunner(listener, on: loop)
@@ -341,7 +345,7 @@ final class RunnerLinkTests: Sendable {
         await link.close()
     }
 
-    @Test func `a node goes on when its runner leaves right after the greeting`() async throws {
+    @Test func `a node continues when its runner exits right after the handshake`() async throws {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
         let runner = UnresponsiveRunner(listener, on: loop, leavesAtOnce: true)
@@ -374,7 +378,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a node that starts again hears of the runs of its former life`() async throws {
+    @Test func `a restarted node learns of the runs of its previous process`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let former = await link()
         let (ended, open) = (RunOrder.shell("exit 6"), RunOrder.shell("sleep 60"))

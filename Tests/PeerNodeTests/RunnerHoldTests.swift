@@ -72,7 +72,9 @@ final class RunnerHoldTests {
         await runner.end()
     }
 
-    @Test func `an end that would be repeated has the term while the node is there`() async throws {
+    @Test func `an end that would be repeated holds the session for the term while the node runs`()
+        async throws
+    {
         var order = RunOrder.shell("true")
         order.spec.nodeLoss = .retry(limit: 1)
         await link.start(order)
@@ -80,7 +82,8 @@ final class RunnerHoldTests {
         #expect(try await !termWithoutNode().hasPassed(at: trust.until))
     }
 
-    @Test func `a node that dies in its stop has the term too`() async throws {
+    @Test func `a node that dies while stopping also holds the session for the term`() async throws
+    {
         _ = try await runToItsEnd()
         await link.stop(grace: .zero)
         #expect(try await !termWithoutNode().hasPassed(at: trust.until))

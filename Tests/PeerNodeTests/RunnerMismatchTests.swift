@@ -79,7 +79,7 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
-    func `a run says so if its runner is too old to obey a first line`(
+    func `a run reports that its runner is too old to honour a shebang line`(
         words: ProtocolVersions
     ) async throws {
         let runner = try await RunnerFixture(folder: folder, words: words)
@@ -140,7 +140,7 @@ final class RunnerLagTests: Sendable {
         await link.close()
     }
 
-    @Test func `a busy one stays until the store has the end of its last run`() async throws {
+    @Test func `a busy runner stays until the store has the end of its last run`() async throws {
         let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let order = RunOrder.shell("sleep 60")
         await runner.world.manager.start(order)

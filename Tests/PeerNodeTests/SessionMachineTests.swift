@@ -34,7 +34,7 @@ import Vocabulary
         )
     }
 
-    @Test func `is opened first, and trusted from before the request left`() {
+    @Test func `is opened first, and trusted from before the request was sent`() {
         var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         #expect(machine.handle(.start, at: .boot + .seconds(1)) == [.open])
         func second(_ number: Int) -> MonotonicInstant { .boot + .seconds(number) }
@@ -42,7 +42,7 @@ import Vocabulary
         #expect(actions == [.trust(ours, until: second(7)), .observe, .wake(at: second(5))])
     }
 
-    @Test func `of a former life is gone on with, and no other opened while nobody answers`() {
+    @Test func `of a previous process is resumed, and no other is opened during an outage`() {
         var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         #expect(machine.handle(.resume(ours), at: .boot) == [.resume(ours)])
         let failed = machine.handle(.resumeFailed(ours, isLost: false), at: .boot + .seconds(1))
@@ -71,7 +71,7 @@ import Vocabulary
         )
     }
 
-    @Test func `is not asked for a third renewal before one is answered`() {
+    @Test func `sends no third renewal before one is answered`() {
         var machine = live
         var renewals = 0
         for second in 1...30 {
@@ -89,7 +89,7 @@ import Vocabulary
         )
     }
 
-    @Test func `is kept through a failure that may be a lost answer`() {
+    @Test func `is kept through a failure that may be a lost response`() {
         var machine = live
         #expect(machine.handle(.renewFailed(ours, isLost: false), at: .boot + .seconds(3)).isEmpty)
     }
@@ -104,7 +104,7 @@ import Vocabulary
         #expect(machine.handle(.deadlineReached, at: .boot + .seconds(1)) == [.open])
     }
 
-    @Test func `of a former life is ended by the new one, if nobody else is there to do it`() {
+    @Test func `of a previous process is ended by the new one, if no other node can do it`() {
         var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = machine.handle(.start, at: .boot)
         var expired: Int?
@@ -123,7 +123,7 @@ import Vocabulary
         #expect(machine.handle(.observed([dead]), at: .boot + .seconds(15)) == [.takeOver(theirs)])
     }
 
-    @Test func `asks for one wake-up at a time, however often it is hurried`() {
+    @Test func `requests one wake-up at a time, however often it is prompted`() {
         var machine = live
         var wakes: [MonotonicInstant] = []
         func take(_ actions: [SessionMachine.Action]) {
@@ -142,7 +142,7 @@ import Vocabulary
         }
     }
 
-    @Test func `declares another dead only after its beat stood still for 1.2 of its term`() {
+    @Test func `declares another dead only after 1.2 terms without a heartbeat`() {
         var machine = live
         for second in 1...13 {
             #expect(machine.renewAndObserve(view(beat), at: .boot + .seconds(second)).isEmpty)
@@ -153,7 +153,7 @@ import Vocabulary
         )
     }
 
-    @Test func `counts anew when nobody could look, for then nobody could renew either`() {
+    @Test func `restarts the count after an outage, in which no node could renew`() {
         var machine = live
         for second in 1...5 {
             _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
@@ -183,7 +183,7 @@ import Vocabulary
         }
     }
 
-    @Test func `counts anew when another's beat moves`() {
+    @Test func `restarts the count when another session's heartbeat advances`() {
         var machine = live
         _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(1))
         _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(7))
@@ -201,7 +201,7 @@ import Vocabulary
         )
     }
 
-    @Test func `finishes a takeover that somebody began and did not end`() {
+    @Test func `completes a takeover that another node left unfinished`() {
         var machine = live
         let dead = view(beat, isLive: false, openRuns: 2)
         #expect(machine.handle(.observed([dead]), at: .boot + .seconds(1)) == [.takeOver(theirs)])

@@ -66,7 +66,7 @@ private final class ExporterFixture: Sendable {
     @Test(arguments: [
         (400, "", 0), (200, #"{"partialSuccess": {"rejectedSpans": "1"}}"#, 1), (200, "{}", 2),
     ])
-    func `counts what is refused, and passes over what is gone`(
+    func `counts refused spans, and skips deleted records`(
         _ status: Int,
         _ body: String,
         _ sent: Int

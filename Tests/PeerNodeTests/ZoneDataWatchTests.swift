@@ -26,7 +26,7 @@ import Vocabulary
         #expect(at(11, "2025b") == "2025b")
     }
 
-    @Test func `a zone that is missing is told of once, and looked for now and then`() {
+    @Test func `a missing zone is reported once, and rechecked periodically`() {
         var watch = MissingZoneWatch()
         #expect(watch.newlyMissing(among: ["US/Pacific", "GB"]) == ["GB", "US/Pacific"])
         #expect(watch.newlyMissing(among: ["US/Pacific"]).isEmpty)
@@ -37,7 +37,7 @@ import Vocabulary
         #expect(looks == [true, false, true, false, true])
     }
 
-    @Test func `a node that differs is told of once, and again when it changes`() {
+    @Test func `a node that differs is reported once, and again when it changes`() {
         var watch = ZoneDataWatch(own: "2026b")
         let alive = [
             node("n1", "2026b"), node("n3", "2025b"), node("n2", "2025a"), node("n4", nil),

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @Suite(.reapsLeftovers, .tags(.integration)) struct BlindLookTests {
-    @Test func `a group that is there and cannot be read counts as populated`() async throws {
+    @Test func `a cgroup that exists but cannot be read counts as populated`() async throws {
         // In a process of its own, whose descriptors run out.
         await #expect(processExitsWith: .success) {
             let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
@@ -21,7 +21,7 @@ import Testing
         }
     }
 
-    @Test func `a tree is not gone as long as this process sees not even itself`() async throws {
+    @Test func `a tree is not gone while this process cannot even see itself`() async throws {
         await #expect(processExitsWith: .success) {
             let loop = EventLoop(name: "blind")
             let watch = Watch()

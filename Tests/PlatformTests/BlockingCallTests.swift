@@ -5,7 +5,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite final class `What may block for good` {
+@Suite final class `A call that may block for ever` {
     private let (reading, writing): (Int32, Int32)
 
     init() throws {
@@ -19,7 +19,7 @@ import Testing
         close(reading)
     }
 
-    @Test func `is given up in time, and delays no other call`() async throws {
+    @Test func `is abandoned at its timeout, and delays no other call`() async throws {
         let reading = reading
         await #expect(throws: BlockingCalls.Timeout.self) {
             try await BlockingCalls.read("a pipe", within: .milliseconds(10)) {
@@ -30,7 +30,7 @@ import Testing
         #expect(try await BlockingCalls.read("a number", within: .deadline) { 7 } == 7)
     }
 
-    @Test func `costs a log its lines, which are counted and reported once`() async throws {
+    @Test func `loses log lines, which are counted and reported once`() async throws {
         let queue = LogQueue(descriptor: writing)
         let line = Array(repeating: UInt8(ascii: "x"), count: 1_024)
         #expect((0..<2_000).map { _ in queue.add(line) }.allSatisfy { $0 == 0 })

@@ -14,7 +14,7 @@ final class CgroupTests: Sendable {
         loop.stop()
     }
 
-    @Test(.needsCgroups) func `nobody leaves a group, and it is ended as a whole`()
+    @Test(.needsCgroups) func `no process escapes a cgroup, which is killed as a whole`()
         async throws
     {
         let root = try CgroupRoot(named: "rota-test-\(getpid())")
@@ -87,7 +87,9 @@ final class CgroupTests: Sendable {
     }
 
     @Test(.needsCgroups, arguments: 1...3)
-    func `what a shell does in answer to TERM is not ended by another`(round: Int) async throws {
+    func `a process that a shell starts in response to TERM is not sent TERM too`(
+        round: Int
+    ) async throws {
         let root = try CgroupRoot(named: "rota-order-\(getpid())-\(round)")
         defer { CgroupFolder(path: root.path).remove() }
         var command = ChildCommand.shell(
@@ -116,7 +118,7 @@ final class CgroupTests: Sendable {
         #expect(refusal.map { "\($0)" }?.contains("/no/such/group") == true)
     }
 
-    @Test func `the own group is found under any mount`() {
+    @Test func `the process's own cgroup is found under any mount`() {
         func own(_ mount: String, _ group: String) -> String? {
             let mounts = """
                 22 1 0:20 / /proc rw,relatime - proc proc rw

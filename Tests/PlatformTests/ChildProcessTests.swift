@@ -16,16 +16,16 @@ final class ChildProcessTests: Sendable {
     }
 
     @Test(arguments: [0, 1, 3, 255])
-    func `an exit code is told`(code: Int32) async throws {
+    func `an exit code is reported`(code: Int32) async throws {
         let result = try await run("exit \(code)")
         #expect(result.exit == .code(code))
     }
 
-    @Test func `a signal is told from an exit code`() async throws {
+    @Test func `a signal is distinguished from an exit code`() async throws {
         #expect(try await run("kill -9 $$").exit == .signal(9))
     }
 
-    @Test func `an exit that somebody else has taken is told, as unknown`() async throws {
+    @Test func `an exit that another waiter has reaped is reported as unknown`() async throws {
         let watch = Watch()
         let child = try ChildProcess.spawn(.shell("exec sleep 60"), on: loop) { watch.add($0) }
         let gate = LoopGate(loop)
@@ -45,7 +45,7 @@ final class ChildProcessTests: Sendable {
         child.release()
     }
 
-    @Test func `one that has ended is reaped by its release, whatever the loop is at`()
+    @Test func `an exited child is reaped on release, whatever the loop is doing`()
         async throws
     {
         let child = try ChildProcess.spawn(.shell("exec sleep 60"), on: loop) { _ in }
@@ -59,7 +59,7 @@ final class ChildProcessTests: Sendable {
         gate.open()
     }
 
-    @Test func `the two streams are told apart, each in order`() async throws {
+    @Test func `the two streams are kept separate, each in order`() async throws {
         let result = try await run("for i in 1 2 3; do echo out$i; echo err$i >&2; done")
         #expect(result.text(.out) == "out1\nout2\nout3\n")
         #expect(result.text(.err) == "err1\nerr2\nerr3\n")
@@ -132,7 +132,7 @@ final class ChildProcessTests: Sendable {
         #expect(lines.first == lines.last, "group and session are the child's own")
     }
 
-    @Test func `what cannot be started is refused with a sentence`() throws {
+    @Test func `a program that cannot be started is refused with an explanation`() throws {
         func refusal(_ command: ChildCommand) -> SpawnError? {
             #expect(throws: SpawnError.self) {
                 try ChildProcess.spawn(command, on: loop) { _ in }
@@ -211,7 +211,7 @@ final class ChildProcessTests: Sendable {
         child.release()
     }
 
-    @Test func `a paused child is held up by its full pipe`() async throws {
+    @Test func `a paused child is blocked by its full pipe`() async throws {
         let watch = Watch()
         let child = try spawn(.shell("head -c 1000000 /dev/zero; echo >&2"), watch)
         child.pauseOutput()

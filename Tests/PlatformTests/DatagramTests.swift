@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test(arguments: ["127.0.0.1:0", "[::1]:0"])
-    func `come whole, each with its sender, and are told apart from what was there before`(
+    func `arrive whole, each with its sender, without stale buffer contents`(
         text: String
     ) async throws {
         let place = try #require(SocketAddress(text))
@@ -53,7 +53,7 @@ import Testing
         #expect(buffer.receive(from: receiver) == .nothing)
     }
 
-    @Test func `are taken at most 32 in a call`() async throws {
+    @Test func `are read at most 32 per call`() async throws {
         let place = try #require(SocketAddress("127.0.0.1:0"))
         let receiver = try Socket.datagrams(at: place)
         let sender = try Socket.datagrams(at: place)
@@ -68,7 +68,7 @@ import Testing
         #expect(buffer.receive(from: receiver) == .nothing)
     }
 
-    @Test func `that are too long are cut, and empty ones are datagrams too`() async throws {
+    @Test func `that are too long are truncated, and empty ones are delivered`() async throws {
         let place = try #require(SocketAddress("127.0.0.1:0"))
         let receiver = try Socket.datagrams(at: place)
         let target = try #require(receiver.localAddress)
@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    @Test func `to a socket for both kinds of addresses come from who sent them, and go back`()
+    @Test func `on a dual-stack socket have the right sender, and can be answered`()
         async throws
     {
         let both = try Socket.datagrams(at: try #require(SocketAddress("[::]:0")))

@@ -12,7 +12,7 @@ import Testing
         #expect(!DiskSpace.isLow(at: "/no/such/folder"))
     }
 
-    @Test func `what a database has written ahead takes its room once more`() throws {
+    @Test func `a database's write-ahead log counts twice`() throws {
         let path = NSTemporaryDirectory() + "logs-\(UUID().uuidString).db"
         defer { try? FileManager.default.removeItem(atPath: path + "-wal") }
         #expect(DiskSpace.pendingBytes(by: path) == 0)

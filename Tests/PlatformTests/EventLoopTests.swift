@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test
-    func `that stops itself gives its stack back`() async {
+    func `that stops itself frees its stack`() async {
         // A thread is named by the address of its stack, which only a thread that is gone frees.
         var threads: Set<pthread_t> = []
         for _ in 0..<200 {
@@ -38,7 +38,7 @@ import Vocabulary
     }
 
     @Test
-    func `sleeps through nothing, however many threads call while it falls asleep`() async {
+    func `misses no wake-up, however many threads call while it goes to sleep`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let calls = Mutex(0)
@@ -61,7 +61,7 @@ import Vocabulary
     }
 
     @Test
-    func `rings an earlier timer that is set while it sleeps towards a later one`() async {
+    func `fires an earlier timer that is set while it waits for a later one`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         loop.call(at: SystemClock.monotonic.advanced(by: .forever)) {}
@@ -94,7 +94,7 @@ import Vocabulary
     }
 
     @Test(arguments: [1, 150])
-    func `reads what has waited during a stall before it fires a timer`(count: Int) async throws {
+    func `reads pending input after a stall before it fires a timer`(count: Int) async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let pipes = (0..<count).map { _ in Pipe() }
@@ -118,7 +118,7 @@ import Vocabulary
     }
 
     @Test
-    func `looks at its descriptors also while calls keep coming`() async throws {
+    func `polls its descriptors even while calls keep coming`() async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let pipe = Pipe()

@@ -8,7 +8,7 @@ import Testing
     let path = FileManager.default.temporaryDirectory.path + "/lock-" + UUID().uuidString
 
     @Test
-    func `excludes others until it is let go`() throws {
+    func `excludes others until it is released`() throws {
         defer { FileStore.discard(path) }
         let (first, second) = (try FileLock(path: path), try FileLock(path: path))
         #expect(try FileLock.isHeld(path: path) == false)
@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test
-    func `is got by a thread that waits for it, whatever signals the thread has blocked`() throws {
+    func `is acquired by a waiting thread, whatever signals the thread has blocked`() throws {
         defer { FileStore.discard(path) }
         let (holder, path) = (try FileLock(path: path), path)
         #expect(try holder.tryLock())
@@ -48,7 +48,7 @@ import Testing
         #expect(try waits.withLock(\.self).map { try $0.get() } == [false, true])
     }
 
-    @Test func `goes with its object`() throws {
+    @Test func `is released with its object`() throws {
         defer { FileStore.discard(path) }
         do {
             let lock = try FileLock(path: path)
@@ -58,7 +58,7 @@ import Testing
         #expect(try FileLock.isHeld(path: path) == false)
     }
 
-    @Test func `on a file that is not there is not known to be held`() throws {
+    @Test func `on a missing file is not reported as held`() throws {
         #expect(try FileLock.isHeld(path: path) == nil)
     }
 }

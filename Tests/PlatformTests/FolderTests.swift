@@ -11,7 +11,7 @@ import Testing
         try? FileManager.default.removeItem(atPath: base)
     }
 
-    @Test func `a private folder is its owner's alone, also one that was open before`() throws {
+    @Test func `a private folder is restricted to its owner, even if it was open before`() throws {
         try FileStore.makePrivateFolder(base + "/new/n1")
         #expect(FileStore.mode(of: base + "/new/n1") == 0o700)
         try FileStore.makeFolder(base + "/old", mode: 0o755)
@@ -19,7 +19,7 @@ import Testing
         #expect(FileStore.mode(of: base + "/old") == 0o700)
     }
 
-    @Test func `a folder for everybody stays one`() throws {
+    @Test func `a world-accessible folder stays so`() throws {
         let path = base + "/tmp"
         try FileStore.makeFolder(path)
         try FileManager.default.setAttributes([.posixPermissions: 0o1777], ofItemAtPath: path)

@@ -3,9 +3,11 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite struct `Lines that are gathered` {
+@Suite struct `Buffered lines` {
     @Test(arguments: [true, false])
-    func `keep their order, and go before the connection ends`(isClosed: Bool) async throws {
+    func `keep their order, and are flushed before the connection closes`(
+        isClosed: Bool
+    ) async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let (near, far) = try Socket.pair()

@@ -3,7 +3,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite(.reapsLeftovers) struct `A journal without room` {
+@Suite(.reapsLeftovers) struct `A journal on a full disk` {
     // In a process of its own: the limit holds for all of its files.
     @Test func `says why a line was cut short, whatever has failed before`() async {
         await #expect(processExitsWith: .success) {

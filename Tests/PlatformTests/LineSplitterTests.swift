@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct LineSplitterTests {
     @Test(arguments: [1, 3, 7, 1_000])
-    func `lines are the same in whatever pieces they come`(size: Int) {
+    func `lines do not depend on chunk boundaries`(size: Int) {
         let long = String(repeating: "x", count: 2_000)
         let bytes = Array("one\n\n\(long)\nrest".utf8)
         var splitter = LineSplitter()

@@ -20,7 +20,7 @@ import Testing
         #expect(await read == [0: all, 1: all, 2: all])
     }
 
-    @Test func `lets a reader go that is cancelled`() async {
+    @Test func `releases a cancelled reader`() async {
         let mailbox = Mailbox<Int>()
         let reader = Task { await mailbox.reduce(0, +) }
         mailbox.post(7)
@@ -54,7 +54,7 @@ import Testing
         #expect(seen.withLock { $0 } == [0])
     }
 
-    @Test func `wakes a reader on a loop by no other thread`() async {
+    @Test func `wakes a reader on a loop without another thread`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let pool = CountingPool()

@@ -35,7 +35,7 @@ import Testing
         tree.members(in: snapshot).map(\.processID)
     }
 
-    @Test func `the session belongs to the run, also what has lost its parent`() {
+    @Test func `the session belongs to the run, including orphaned processes`() {
         var tree = ProcessTree(session: 100)
         let snapshot = look([
             entry(100, in: 100, of: 10), entry(101, in: 100, of: 100), entry(102, in: 100, of: 1),
@@ -46,7 +46,7 @@ import Testing
         #expect(tree.allProcesses(in: snapshot).map(\.processID) == [100, 101, 102, 103])
     }
 
-    @Test func `who left the session belongs to the run as long as a parent does`() {
+    @Test func `a process that left the session belongs to the run while a parent does`() {
         var tree = ProcessTree(session: 100)
         let snapshot = look([
             entry(100, in: 100, of: 10), entry(110, in: 110, of: 100),
@@ -55,7 +55,7 @@ import Testing
         #expect(members(&tree, snapshot) == [100, 110, 111, 112])
     }
 
-    @Test func `an orphan belongs to the run whose mark it carries, with all its offspring`() {
+    @Test func `an orphan belongs to the run whose mark it carries, with its descendants`() {
         var tree = ProcessTree(session: 100, marker: mark)
         let snapshot = look(
             [
@@ -68,7 +68,7 @@ import Testing
         #expect(members(&tree, snapshot) == [110, 111])
     }
 
-    @Test func `a mark counts only where orphans end up`() {
+    @Test func `a mark counts only where orphans are reparented`() {
         var tree = ProcessTree(session: 100, marker: mark)
         let snapshot = look(
             [entry(100, in: 100, of: 10), entry(150, in: 150, of: 1)],
@@ -77,7 +77,7 @@ import Testing
         #expect(members(&tree, snapshot) == [100])
     }
 
-    @Test func `who was seen once is known without mark, parent and session`() {
+    @Test func `a process that was seen once is tracked without mark, parent or session`() {
         var tree = ProcessTree(session: 100, marker: mark)
         let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
@@ -88,7 +88,7 @@ import Testing
         #expect(members(&tree, after) == [110, 112])
     }
 
-    @Test func `a number that was used again is somebody else`() {
+    @Test func `a reused process id is a different process`() {
         var tree = ProcessTree(session: 100, marker: mark)
         let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
@@ -99,7 +99,7 @@ import Testing
         #expect(members(&tree, again) == [100])
     }
 
-    @Test func `nobody is older than its parent`() {
+    @Test func `no process is older than its parent`() {
         var tree = ProcessTree(session: 100)
         let snapshot = look([
             entry(100, in: 100, of: 10), entry(110, in: 110, of: 100, startTime: 99),
@@ -107,7 +107,7 @@ import Testing
         #expect(members(&tree, snapshot) == [100])
     }
 
-    @Test func `a snapshot is taken once, for all who ask, and not at all for nobody`() {
+    @Test func `a snapshot is taken once for all callers, and only on demand`() {
         var count = 0
         let entries = (100..<150).map { (id: Int32) in entry(id, in: id, of: Self.reaper) }
         let snapshot = ProcessSnapshot(reaper: Self.reaper) { _ in
@@ -124,7 +124,7 @@ import Testing
         #expect(snapshot.isTaken && count == 1)
     }
 
-    @Test func `only orphans that have ended are to be reaped, and no leader ever`() {
+    @Test func `only exited orphans are reaped, and never a leader`() {
         let snapshot = look([
             entry(100, in: 100, of: 10, isZombie: true), entry(101, in: 101, of: 10),
             entry(102, in: 102, of: 10, isZombie: true), entry(103, in: 100, of: 1, isZombie: true),

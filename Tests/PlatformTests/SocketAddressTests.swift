@@ -16,7 +16,7 @@ import Testing
         ("[::ffff:192.0.2.1]:7946", "192.0.2.1:7946"), ("[::ffff:c000:201]:7946", "192.0.2.1:7946"),
         ("[::192.0.2.1]:7946", "[::192.0.2.1]:7946"),
     ])
-    func `is written in one way`(text: String, written: String) throws {
+    func `has one canonical text`(text: String, written: String) throws {
         let address = try #require(SocketAddress(text))
         #expect(address.description == written)
         #expect(SocketAddress(address.description) == address)
@@ -29,7 +29,7 @@ import Testing
         "192.0.2:7946", "192.0.2.256:7946", "rota.example:7946", "::1:7946", "[::1]", "[::1:7946",
         "::1]:7946", "[::g]:7946", "[fe80::1%lo]:7946", "[1:2:3:4:5:6:7:8:9]:9", "[]:7946",
     ])
-    func `in numbers is nothing else`(text: String) {
+    func `is not parsed from text that is not a numeric address`(text: String) {
         #expect(SocketAddress(text) == nil)
     }
 
@@ -53,7 +53,7 @@ import Testing
         ("[::ffff:0.0.0.0]:1", false, false, true), ("0.0.0.1:1", false, false, false),
         ("[1::]:1", false, false, false),
     ])
-    func `knows who can reach it`(
+    func `knows its scope of reachability`(
         text: String,
         isLoopback: Bool,
         isLinkLocal: Bool,
@@ -77,7 +77,7 @@ import Testing
         #expect(parts("rota.example") == nil)
     }
 
-    @Test func `of a number is found without asking anybody`() {
+    @Test func `that is numeric is resolved without a lookup`() {
         for text in ["127.0.0.1:80", "[::1]:80", "[2001:db8::7]:80"] {
             let host = SocketAddress.split(text)?.host ?? ""
             let found = SocketAddress.resolve(host: host, port: 80)
@@ -86,7 +86,7 @@ import Testing
     }
 
     @Test(arguments: ["127.0.0.1:0", "[::1]:0"])
-    func `comes back from the kernel as it went there`(text: String) async throws {
+    func `round-trips through the kernel`(text: String) async throws {
         let local = try #require(SocketAddress(text))
         let listener = try Socket.listener(at: local)
         let bound = try #require(listener.localAddress)

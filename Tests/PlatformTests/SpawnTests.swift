@@ -14,7 +14,7 @@ final class SpawnTests: Sendable {
         loop.stop()
     }
 
-    @Test func `mask, niceness and every limit are those that were asked for`() async throws {
+    @Test func `umask, niceness and every limit are as requested`() async throws {
         var command = ChildCommand.shell("umask; nice; cat /proc/self/limits")
         command.umask = 0o027
         // Only root may go below the niceness that the tests were started with.
@@ -37,7 +37,7 @@ final class SpawnTests: Sendable {
         }
     }
 
-    @Test func `a limit never gives more than there was`() async throws {
+    @Test func `a limit is never raised above the inherited one`() async throws {
         // A shell that has little cannot give its child more; nor can we.
         var command = ChildCommand(program: "/bin/sh", arguments: ["-c", "ulimit -n"])
         let before = try await run(command).text(.out)
@@ -48,7 +48,7 @@ final class SpawnTests: Sendable {
         #expect(!before.isEmpty)
     }
 
-    @Test func `limits end what goes beyond them`() async throws {
+    @Test func `limits terminate a process that exceeds them`() async throws {
         var command = ChildCommand.shell("head -c 100000000 /dev/zero | tail -c 90000000 | wc -c")
         command.limits.memory = 32 << 20
         #expect(try await run(command).text(.out) == "0\n")
@@ -60,7 +60,7 @@ final class SpawnTests: Sendable {
         #expect(try await run(command).exit == .signal(SIGXCPU))
     }
 
-    @Test(.needsRoot) func `another user is become wholly, groups and all`() async throws {
+    @Test(.needsRoot) func `switching to another user includes the groups`() async throws {
         let user = try #require(try HostUser.named("nobody"))
         var command = ChildCommand.shell("id -un; id -G; grep -E '^(Uid|Gid)' /proc/self/status")
         command.identity = user
@@ -88,7 +88,7 @@ final class SpawnTests: Sendable {
         #expect(refusal(command) == .notExecutable(program))
     }
 
-    @Test(.needsRoot) func `a user who cannot be become is named`() throws {
+    @Test(.needsRoot) func `a failure to switch user names the user`() throws {
         var command = ChildCommand(program: "/bin/true")
         // More groups than the kernel takes.
         command.identity = HostUser(
@@ -141,7 +141,7 @@ final class SpawnTests: Sendable {
         }
     }
 
-    @Test func `can be ended without its offspring`() async throws {
+    @Test func `can be terminated without its descendants`() async throws {
         let watch = Watch()
         let child = try ChildProcess.spawn(.shell("sleep 73 & wait"), on: loop) { watch.add($0) }
         try await requireEventually { child.members() == ["sleep"] }
@@ -153,7 +153,7 @@ final class SpawnTests: Sendable {
         child.release()
     }
 
-    @Test func `offspring carries the mark, whatever it leaves behind`() async throws {
+    @Test func `descendants carry the mark, whatever else they drop`() async throws {
         let mark = ProcessMarker("01MARK\(getpid())")
         var command = ChildCommand.shell("setsid env -i sleep 72 & echo $!; wait")
         command.marker = mark
@@ -173,7 +173,7 @@ final class SpawnTests: Sendable {
         child.release()
     }
 
-    @Test func `what cannot be started leaves neither zombie nor descriptor`() async throws {
+    @Test func `a failed spawn leaves neither zombie nor descriptor`() async throws {
         // In a process of its own: other tests open descriptors at the same time.
         await #expect(processExitsWith: .success) {
             let fixture = SpawnTests()

@@ -54,7 +54,7 @@ final class StrayTests: Sendable {
         }
     }
 
-    @Test func `no exit of a leader is taken by the reaping of others`() async throws {
+    @Test func `reaping orphans never consumes the exit of a leader`() async throws {
         await #expect(processExitsWith: .success) {
             try ChildReaper.adoptOrphans()
             let fixture = StrayTests()

@@ -2,7 +2,7 @@ import Platform
 import Testing
 
 @Suite struct ZoneInfoTests {
-    @Test func `an old name is found by what it stands for`() {
+    @Test func `a legacy name resolves to the zone that it links to`() {
         let database = """
             # version 2026a
             Z Asia/Seoul 8:27:52 - LMT 1908 Ap

@@ -19,7 +19,7 @@ private func process(of connection: Connection) throws -> Int64 {
 
 /// The wrapper against a real server.
 @Suite struct `A connection to PostgreSQL` {
-    @Test(.tags(.integration)) func `is found by name, and a name that leads nowhere is said`()
+    @Test(.tags(.integration)) func `is found by name, and an unresolvable name is reported`()
         throws
     {
         let port = try #require(try PostgresServer.url().split(separator: "@").last)
@@ -33,7 +33,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(error?.message.contains("no-such-host.invalid") == true)
     }
 
-    @Test(.tags(.integration)) func `brings values there and back`() throws {
+    @Test(.tags(.integration)) func `round-trips values`() throws {
         let connection = try connect()
         let sql = """
             SELECT $1, $2, $3, $4, $5::int8[] = ARRAY[1, NULL, -7]::int8[],
@@ -84,7 +84,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(found == [["a", "1", "[7]"], ["-", "-1", "[]"]])
     }
 
-    @Test(.tags(.integration)) func `has no place for U+0000 in texts`() throws {
+    @Test(.tags(.integration)) func `does not support U+0000 in texts`() throws {
         let rows = try connect().run([Step("SELECT $1", [.text("a\0b\0")])], until: soon())
         #expect(rows[0].first?.text(0) == "a\u{FFFD}b\u{FFFD}")
     }
@@ -101,7 +101,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(try connection.run([.once(kept)], until: soon())[0].first?.integer(0) == 1)
     }
 
-    @Test(.tags(.integration)) func `stops at the first refusal, and then works on`() throws {
+    @Test(.tags(.integration)) func `stops at the first error, and stays usable`() throws {
         let connection = try connect()
         _ = try connection.run([.once("CREATE TEMPORARY TABLE t(a int8)")], until: soon())
         let steps = [
@@ -151,7 +151,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(!connection.isOpen)
     }
 
-    @Test(.tags(.integration)) func `whose statement is cancelled goes on`() throws {
+    @Test(.tags(.integration)) func `whose statement is cancelled stays usable`() throws {
         let connection = try connect()
         let error = #expect(throws: PostgresError.self) {
             try connection.run(
@@ -166,7 +166,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(try process(of: connection) > 0)
     }
 
-    @Test(.tags(.integration)) func `hears what the server says beside its answers`() throws {
+    @Test(.tags(.integration)) func `receives the server's notices beside its results`() throws {
         let connection = try connect()
         let sql = "DO $$ BEGIN RAISE WARNING 'mind the gap' USING ERRCODE='01000'; END $$"
         _ = try connection.run([.once(sql)], until: soon())
@@ -206,13 +206,13 @@ private func process(of connection: Connection) throws -> Int64 {
         "postgres://rota:s3cret@h:port/x?nonsense=1", "postgres://rota:s3cret@[::1/x",
         "host=a,b port=1,2,3 password=s3cret",
     ])
-    func `that makes no sense is refused without showing it`(text: String) throws {
+    func `that is invalid is refused without echoing it`(text: String) throws {
         let error = #expect(throws: PostgresError.self) { try ServerAddress(text) }
         #expect(error?.kind == .misconfigured)
         #expect(error?.description.contains("s3cret") == false)
     }
 
-    @Test(.tags(.integration)) func `with a wrong password is told apart`() throws {
+    @Test(.tags(.integration)) func `with a wrong password gives a distinct error`() throws {
         let url = try PostgresServer.url()
         let parts = url.split(separator: "@")
         let error = #expect(throws: PostgresError.self) {
@@ -226,7 +226,7 @@ private func process(of connection: Connection) throws -> Int64 {
     }
 
     @Test(.tags(.integration))
-    func `may list hosts that are not there`() throws {
+    func `may list hosts that are down`() throws {
         let url = try PostgresServer.url()
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         let listed = url.replacing(place, with: "127.0.0.1:1,\(place)")

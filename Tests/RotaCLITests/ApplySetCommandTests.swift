@@ -20,7 +20,7 @@ import Vocabulary
         #expect(fake.calls.map(\.url) == [query + "&dry_run=1", query])
     }
 
-    @Test func `changes nothing through a master that passes it over`() async {
+    @Test func `changes nothing through a master that ignores it`() async {
         let fake = fake(answering: "")
         #expect(await fake.rota(line: "apply -f jobs.yaml --set shop --prune --yes") == .failed)
         #expect(fake.calls.count == 1)

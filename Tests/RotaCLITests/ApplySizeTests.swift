@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import RotaCLI
 
-@Suite struct `Manifests that are too much for one apply` {
+@Suite struct `Manifests that are too large for one apply` {
     /// Each comes after the next, so that the order of their names would not do.
     private static let jobs: [Value] = (1...5).map { number in
         let input = Value.string(String(repeating: "x", count: 850_000))
@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(0, 15), (1 << 19, 47)])
-    func `are waited for by the size of each part`(bytes: Int, seconds: Int) async {
+    func `get a timeout that depends on the size of each part`(bytes: Int, seconds: Int) async {
         let fake = cluster(files: ["/part.json": Wire.json(job("a", bytes: bytes))])
         _ = await fake.rota(line: "apply --yes -f /part.json")
         #expect(fake.calls.first { $0.method == "POST" }?.timeout == .seconds(seconds))
@@ -48,7 +48,7 @@ import Vocabulary
         #expect(fake.errors.contains("at most 4194304") && fake.errors.contains("--split FOLDER"))
     }
 
-    @Test func `are split so that no part names what a later one brings`() async throws {
+    @Test func `are split so that no part refers to an object in a later one`() async throws {
         let fake = cluster()
         #expect(await fake.rota(line: "export job pool --split /out") == .done, "\(fake.errors)")
         let names = try (1...6).map { number in
@@ -65,7 +65,7 @@ import Vocabulary
         return ["name": .string(name), "spec": spec]
     }
 
-    @Test func `are split by what a store writes of many small ones`() {
+    @Test func `are split by the store's write size for many small ones`() {
         let parts = ApplySize.batches(of: (0..<5_000).map { job("j\($0)") })
         #expect(parts.count == 4 && parts.joined().count == 5_000)
     }
@@ -81,13 +81,13 @@ import Vocabulary
         }
     }
 
-    @Test func `are split though they are no jobs`() {
+    @Test func `are split even if they are not jobs`() {
         let spec: Value = ["description": .string(String(repeating: "x", count: 300_000))]
         let calendars: [Value] = ["a", "b"].map { ["kind": "calendar", "name": $0, "spec": spec] }
         #expect(ApplySize.batches(of: calendars) == calendars.map { [$0] })
     }
 
-    @Test func `are too much by their number alone`() {
+    @Test func `can exceed the limit by their number alone`() {
         let most = (0..<Limits.manifestEntries).map { job("j\($0)") }
         #expect(ApplySize.refusal(of: most) == nil)
         #expect(
@@ -110,7 +110,7 @@ import Vocabulary
 }
 
 @Suite struct `A job of a later release` {
-    @Test func `follows a job though this release does not know the end that it wants`() {
+    @Test func `follows a job although this release does not know the required outcome`() {
         let spec: Value = ["shell": "true", "after": ["a": "postponed", "b": "failed"]]
         #expect(DeletionOrder.dependencies(by: SpecTree(spec)) == ["a", "b"])
     }

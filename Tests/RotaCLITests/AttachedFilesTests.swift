@@ -28,7 +28,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["apply -f /jobs/a.yaml", "apply -f /jobs/", "job add -f /jobs/a.yaml"])
-    func `are sent as they are, and are not taken for manifests`(line: String) async throws {
+    func `are sent verbatim, and are not mistaken for manifests`(line: String) async throws {
         let text = "\u{FEFF}level: 3\r\n"
         let fake = fake(
             "{script: {file: ./run.sh}, files: {a/b: {file: conf/app.yaml}, c: 1.0}}",

@@ -61,7 +61,7 @@ import Testing
         #expect(program.output == "run/\(Canned.runID)\nrun/\(Self.second)\n")
     }
 
-    @Test func `a question that got no answer does not rule a retry out`() async {
+    @Test func `an unanswered request does not rule out a retry`() async {
         let noRuns = master([
             Self.runs: [first, away, away, away, retried], Self.starts: [empty],
         ])
@@ -72,7 +72,7 @@ import Testing
         #expect(await wait(noStarts) == .done)
     }
 
-    @Test func `patience ends though another question is answered`() async {
+    @Test func `the wait times out although another request is answered`() async {
         #expect(await wait(master([Self.runs: [first], Self.starts: [away]])) == .unreachable)
     }
 
@@ -84,18 +84,18 @@ import Testing
         #expect(system.errors.contains("its start was cancelled"))
     }
 
-    @Test func `so does the deletion of its job`() async {
+    @Test func `the deletion of its job ends the wait`() async {
         #expect(await wait(master([Self.runs: [empty]])) == .notFound)
     }
 
-    @Test func `a job without parts has gone well, also if that is learned late`() async {
+    @Test func `a job without shards has succeeded, even if that is learned late`() async {
         let system = master([
             Self.runs: [empty], Self.starts: [empty], Self.graph: [away, step("succeeded")],
         ])
         #expect(await wait(system) == .done)
     }
 
-    @Test func `a start that may still wait is not taken for cancelled`() async {
+    @Test func `a start that may still be pending is not mistaken for cancelled`() async {
         let listed = Canned.list(#"{"id":7,"instant":"2026-11-20T11:55:00Z","attempt":1}"#)
         let cut = #"{"items":[{"id":6,"instant":"2026-11-20T11:00:00Z"}],"more":true}"#
         let doubts: [[String: [ClientResponse]]] = [

@@ -42,7 +42,9 @@ import Vocabulary
         return FakeWorld(terminals: terminals, answer: Canned.routes(routes))
     }
 
-    @Test func `is private, and is replaced only by a whole one after a yes`() async throws {
+    @Test func `is private, and is replaced only by a complete one after confirmation`()
+        async throws
+    {
         let before = try FileStore.read(path)
         #expect(FileStore.mode(of: path) == 0o600)
         #expect(await fake().rota("cluster", "backup", path) == .refused)
@@ -52,7 +54,7 @@ import Vocabulary
         #expect(FileStore.names(in: folder) == ["file"])
     }
 
-    @Test func `is refused before any request, wherever it is cut or damaged`() async throws {
+    @Test func `is refused before any request, wherever it is truncated or corrupt`() async throws {
         let whole = try FileStore.read(path)
         for place in whole.indices {
             var damaged = whole
@@ -83,7 +85,7 @@ import Vocabulary
         #expect(finished.errors.contains("revoked after the backup work again"))
     }
 
-    @Test func `is restored without a word of the tenant that was missing before`() async {
+    @Test func `is restored without a warning about the tenant that was missing before`() async {
         let headers = [(name: "rota-no-tenant", value: "shop")]
         let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))
         let fake = FakeWorld(answer: { _ in begun })
@@ -100,7 +102,7 @@ import Vocabulary
         )
     }
 
-    @Test func `is summed up with every kind of object that it holds`() async {
+    @Test func `is summarised with every kind of object that it holds`() async {
         let counts = ManifestKind.allCases.map { #""\#($0.rawValue)s":2"# }.joined(separator: ",")
         let page = Canned.json(#"{"page":{"objects":"L","counts":{\#(counts)}},"next":null}"#)
         let routes = Self.pages.merging(["GET /v1/cluster/backup?cursor=a": page]) { $1 }
@@ -118,7 +120,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is summed up without the setup of which it holds none`() async {
+    @Test func `is summarised without the kinds of setup that it lacks`() async {
         let fake = fake()
         #expect(await fake.rota("cluster", "restore", path) == .done)
         #expect(fake.output.contains("restored 2 jobs, 0 calendars, 0 tokens, 1 run, 0 logs"))
@@ -144,7 +146,7 @@ import Vocabulary
         #expect(await old.rota("cluster", "restore", path) == .done)
     }
 
-    @Test func `is asked for again only after the remedy, if a page is refused`() async {
+    @Test func `is requested again only after the remedy, if a page is refused`() async {
         let refusal = Canned.problem(413, "Too large", hint: "raise it")
         let routes = Self.pages.merging(["POST /v1/cluster/restores/b1/pages": refusal]) { $1 }
         let fake = FakeWorld(answer: Canned.routes(routes))
@@ -152,7 +154,7 @@ import Vocabulary
         #expect(fake.errors.contains("Try: raise it; then rota cluster restore"))
     }
 
-    @Test func `is asked for again after an interruption`() async {
+    @Test func `is requested again after an interruption`() async {
         let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
         #expect(await fake.rota("cluster", "restore", path) == .unreachable)
         #expect(fake.errors.contains("Try: rota cluster restore \(path) again"))

@@ -55,7 +55,7 @@ import Vocabulary
         try expectGolden(text, named: "batch.txt")
     }
 
-    @Test func `answers do not depend on how the input is cut`() async {
+    @Test func `answers do not depend on chunk boundaries`() async {
         let whole = await run(Self.questions + "\n")
         let fake = FakeWorld(files: ["/q.jsonl": Self.questions])
         await fake.rota("job", "next", "--batch", "/q.jsonl")

@@ -85,7 +85,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "calendars.txt")
     }
 
-    @Test func `a year as JSON has the days that are in`() async throws {
+    @Test func `a year as JSON lists the included days`() async throws {
         let fake = fake()
         await fake.rota("calendar", "show", "cn-workdays", "--year", "2026", "-o", "json")
         let shown = try JSON.parse(Array(fake.output.utf8))
@@ -122,7 +122,8 @@ import Vocabulary
         #expect(fake.errors.contains(#"no event has the text "nothing""#))
     }
 
-    @Test func `a calendar is deleted with a yes, and not while jobs go by it`() async throws {
+    @Test func `a calendar is deleted after confirmation, and not while jobs use it`() async throws
+    {
         let fake = fake([
             "DELETE /v1/calendars/cn-workdays": Canned.json(
                 #"{"name":"cn-workdays","deleted":true}"#,

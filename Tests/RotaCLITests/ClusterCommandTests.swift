@@ -60,7 +60,7 @@ import Vocabulary
         member("n5", state: "left", offset: nil, clock: ""),
     ])
 
-    @Test func `cluster status tells what is wrong, and its exit code that something is`()
+    @Test func `cluster status reports problems in its output and its exit code`()
         async throws
     {
         let well = FakeWorld(
@@ -79,7 +79,7 @@ import Vocabulary
         try expectGolden(well.transcript + unhealthyCluster.transcript, named: "cluster-status.txt")
     }
 
-    @Test func `cluster status finds a trouble on a later page`() async {
+    @Test func `cluster status finds a problem on a later page`() async {
         let fake = FakeWorld(
             answer: Canned.routes([
                 "GET /v1/cluster/members": Canned.json(#"{"items":[{"name":"a1"}],"next":"a1"}"#),
@@ -90,7 +90,7 @@ import Vocabulary
         #expect(fake.output.contains("a1") && fake.output.contains("n1"))
     }
 
-    @Test func `a narrow terminal loses columns, not names or troubles`() async throws {
+    @Test func `a narrow terminal drops columns, but not names or problems`() async throws {
         let fake = FakeWorld(
             environment: ["TERM": "xterm"],
             terminals: [.output],
@@ -138,7 +138,7 @@ import Vocabulary
         {"id":2,"fingerprint":"0223456789abcdef","state":"waiting","version":3,"new":true}
         """
 
-    @Test func `each step of a change of keys names the next`() async throws {
+    @Test func `each step of a key rotation names the next`() async throws {
         let first = Self.key(1, "used", added: "null")
         let adding = FakeWorld(
             answer: Canned.routes([
@@ -161,7 +161,7 @@ import Vocabulary
         try expectGolden(adding.transcript + using.transcript, named: "cluster-keys.txt")
     }
 
-    @Test func `what cannot be done with keys is said with what to do`() async throws {
+    @Test func `a refused key operation says what to do instead`() async throws {
         let late = FakeWorld(
             answer: Canned.routes([
                 "POST /v1/cluster/keys": Canned.json(Self.made, status: 201),

@@ -51,7 +51,7 @@ import Testing
         #expect(fake.errors.contains("/gone") && fake.calls.isEmpty)
     }
 
-    @Test func `a token does not follow to other masters than its own`() async {
+    @Test func `a token is not sent to masters of another context`() async {
         let text = #"{"current":"a","contexts":{"a":{"urls":["http://m1"],"token":"t"}}}"#
         let fake = FakeWorld(environment: ["ROTA_URL": ""], files: [path: text])
         await fake.rota("job", "list")

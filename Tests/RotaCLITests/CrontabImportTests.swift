@@ -111,7 +111,7 @@ import Vocabulary
         )
     }
 
-    @Test func `importing never overwrites a job without a yes`() async throws {
+    @Test func `importing never overwrites a job without confirmation`() async throws {
         master.jobs.withLock { $0["opt-sync"] = ["shell": "/opt/sync.sh"] }
         let fake = system("*/5 * * * * /opt/sync.sh\n")
         #expect(await fake.rota("job", "import", "crontab") == .refused)
@@ -121,7 +121,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "crontab-import.txt")
     }
 
-    @Test func `what masters refuse of one line does not keep the others out`() async throws {
+    @Test func `a line that masters refuse does not block the others`() async throws {
         let master = master
         let fake = FakeWorld(
             input: "0 1 * * * /opt/a\n0 2 * * * /opt/b\n",
@@ -142,7 +142,7 @@ import Vocabulary
         #expect(fake.output.contains("✕ spec/shell: no such thing"))
     }
 
-    @Test func `jobs run as whoever asks, unless that is root or somebody is named`() async {
+    @Test func `jobs run as the caller, unless that is root or a user is named`() async {
         func user(_ caller: String, _ more: String...) async -> [String?] {
             let fake = FakeWorld(input: "0 4 * * * id -un\n")
             fake.state.withLock { $0.caller = caller }
@@ -171,14 +171,14 @@ import Vocabulary
         #expect(spec?["where"] == ["nodes": ["web1"], "tags": ["a": "b"]])
     }
 
-    @Test func `quiet means that only refusals are told`() async {
+    @Test func `quiet prints only refusals`() async {
         let fake = system("0 4 * * * /opt/a\n@reboot /opt/b\n")
         #expect(await fake.rota("job", "import", "crontab", "-q") == .failed)
         #expect(fake.output.isEmpty)
         #expect(fake.errors.split(separator: "\n").count == 1 && fake.errors.contains("line 2"))
     }
 
-    @Test func `the zone of this machine is found wherever it is set, and always said`() async {
+    @Test func `this machine's time zone is found wherever it is set, and always printed`() async {
         func zone(_ setting: String?, link: String? = nil, file: String? = nil) async -> String {
             let fake = FakeWorld(
                 environment: ["TZ": setting],

@@ -5,8 +5,8 @@ import Synchronization
 import Testing
 import Vocabulary
 
-@Suite struct `The plan of a cluster to try` {
-    @Test func `passes over ports that are taken, and keeps each pair together`() throws {
+@Suite struct `The plan of a development cluster` {
+    @Test func `skips ports that are in use, and keeps each pair together`() throws {
         let plan = try #require(
             DevPlan(in: "/d", nodes: 2, from: 8_480) { ![8_480, 8_485].contains($0) }
         )
@@ -15,7 +15,7 @@ import Vocabulary
         #expect(plan.context.urls == ["http://127.0.0.1:8482"])
     }
 
-    @Test func `is none where too few are free`() {
+    @Test func `fails if too few ports are free`() {
         #expect(DevPlan(in: "/d", nodes: 1, from: 8_480) { $0 < 8_483 } == nil)
         #expect(DevPlan(in: "/d", nodes: 1, from: 65_534) { _ in true } == nil)
     }
@@ -34,7 +34,7 @@ import Vocabulary
         }
     }
 
-    @Test func `takes no folder that has somebody else's files`() {
+    @Test func `refuses a folder with foreign files`() {
         let folders = [[], ["lock"], ["made-by-rota-dev", "store.db"], ["store.db"], [".git"]]
         #expect(folders.map(DevPlan.mayUseFolder) == [true, true, true, false, false])
     }
@@ -46,7 +46,7 @@ import Vocabulary
 }
 
 /// What these are to catch: a command that goes to another cluster than its caller means.
-@Suite struct `The context of a cluster to try` {
+@Suite struct `The context of a development cluster` {
     private let url = "http://127.0.0.1:8480"
 
     private func system(_ fake: FakeWorld, isRunning: Bool = true) -> CommandEnvironment {
@@ -73,7 +73,7 @@ import Vocabulary
         return fake.state.withLock(\.output).contains(url)
     }
 
-    @Test func `is current while it runs, for whoever has no other`() async {
+    @Test func `is current while it runs, if the user has no other`() async {
         #expect(await goesThere([], fake()))
         #expect(await !goesThere([], fake(), isRunning: false))
     }
@@ -86,7 +86,7 @@ import Vocabulary
         #expect(await goesThere([], fake(["ROTA_TOKEN": "one of its own"])))
     }
 
-    @Test func `has to be named beside another, and is never written down`() async {
+    @Test func `has to be named if another exists, and is never saved`() async {
         let fake = fake()
         _ = await RotaProgram.run(
             ["context", "add", "prod", "--url", "https://m1:8470"],

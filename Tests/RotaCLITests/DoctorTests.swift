@@ -13,7 +13,7 @@ import Testing
             + #""detail":"what was seen","mend":"\#(fix)"}"#
     }
 
-    @Test func `equal findings are one line, the worst last, and only a failure fails`()
+    @Test func `equal findings share a line, the worst come last, and only FAIL fails the command`()
         async throws
     {
         let mild =

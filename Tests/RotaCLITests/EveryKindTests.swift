@@ -18,7 +18,9 @@ import Vocabulary
     }
 
     @Test(arguments: ManifestKind.allCases)
-    func `is removed by its printed name, unless one is called so`(kind: ManifestKind) async {
+    func `is removed by its printed name, unless an object has that literal name`(
+        kind: ManifestKind
+    ) async {
         let printed = "\(kind.rawValue)/a"
         for name in ["a", printed] {
             let fake = fake(with: name, of: kind)
@@ -61,7 +63,7 @@ import Vocabulary
         #expect(await fake.rota(line: "pool show other") == .notFound)
     }
 
-    @Test func `that goes with a tenant is named in the question`() async {
+    @Test func `that is deleted with a tenant is named in the confirmation prompt`() async {
         let fake = FakeWorld()
         #expect(await fake.rota(line: "tenant rm shop") == .refused)
         for kind in ManifestKind.allCases {

@@ -15,7 +15,7 @@ import Vocabulary
         ("run stop etl", "kill"), ("job add a --cron x", "--schedule"),
         ("job add a --timezone x", "--tz"), ("job lsit", "list"),
     ])
-    func `leads to the right one`(line: String, meant: String) {
+    func `suggests the right word`(line: String, meant: String) {
         let error = #expect(throws: UsageError.self) {
             try RotaTable.table.parse(line.split(separator: " ").map(String.init))
         }
@@ -45,7 +45,7 @@ import Vocabulary
         ("set a --tz x", "time_zone=ZONE"), ("add a --notify x", "policy add"),
         ("add a --calendar x", "calendar.except="),
     ])
-    func `leads to the line that does it`(line: String, advice: String) {
+    func `suggests the command line that does it`(line: String, advice: String) {
         let error = #expect(throws: UsageError.self) {
             try RotaTable.table.parse(["job"] + line.split(separator: " ").map(String.init))
         }

@@ -195,7 +195,7 @@ import Vocabulary
         #expect(items.map { $0["name"] } == ["etl", "hello"])
     }
 
-    @Test func `a backfill in parts is told as one`() async throws {
+    @Test func `a backfill in parts is reported as one`() async throws {
         let fake = FakeWorld(answer: { call throws(APITransportError) in
             let body = (try? JSON.parse(call.body)) ?? .null
             if body["plan"] == true { return Canned.json(Self.backfill(1_200)) }
@@ -226,7 +226,7 @@ import Vocabulary
         #expect(fake.errors.contains("one\n"))
     }
 
-    @Test func `a log that was cut is no JSON`() async {
+    @Test func `a truncated log is not printed as JSON`() async {
         let fake = FakeWorld(answer: { _ throws(APITransportError) in Canned.json(Self.log) })
         #expect(await fake.rota("run", "logs", Self.id, "-o", "json") == .unreachable)
         #expect((try? JSON.parse(Array(fake.output.utf8))) == nil)

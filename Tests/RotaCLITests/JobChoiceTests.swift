@@ -69,13 +69,13 @@ import Testing
         #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c1  If-Match: "\#(last)""#))
     }
 
-    @Test func `are not even deleted on trial before a yes`() async {
+    @Test func `are not deleted even in a dry run before confirmation`() async {
         let fake = system()
         #expect(await fake.rota("job", "rm", "web1/*") == .refused)
         #expect(fake.calls.allSatisfy { $0.method == "GET" })
     }
 
-    @Test func `a pattern that fits nothing, and no name at all, are faults`() async {
+    @Test func `a pattern without a match, and a missing name, are errors`() async {
         let fake = system()
         #expect(await fake.rota("job", "rm", "web2/*", "--yes") == .notFound)
         #expect(await fake.rota("job", "rm", "--yes") == .usage)
@@ -98,7 +98,7 @@ import Testing
         #expect(asked.count == 2 && asked.allSatisfy { $0.url.contains("state=failed%2Clost") })
     }
 
-    @Test func `what is given twice and cannot add up is refused`() async {
+    @Test func `a repeated option that cannot be combined is refused`() async {
         let fake = FakeWorld()
         #expect(await fake.rota(line: "job add x --shell 'echo a' --shell 'echo b'") == .usage)
         #expect(await fake.rota(line: "job add -f a.yaml -f b.yaml") == .usage)

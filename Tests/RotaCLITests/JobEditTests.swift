@@ -59,7 +59,7 @@ import Vocabulary
         fake.calls.last { $0.method == "PUT" }.map { String(decoding: $0.body, as: UTF8.self) }
     }
 
-    @Test func `what somebody else changed meanwhile stays`() async throws {
+    @Test func `another user's concurrent change is kept`() async throws {
         let fake = await kept("ops", "li")
         master.change(
             to: #"{"owner":"ops","schedule":"0 4 * * *","retries":{"limit":2},"timeout":"5m"}"#
@@ -78,7 +78,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "job-edit-merged.txt")
     }
 
-    @Test func `what both changed is decided by hand, and never by saving it as it is`()
+    @Test func `a conflict must be resolved by hand, and not by saving it unchanged`()
         async throws
     {
         let fake = await kept("limit: 2", "limit: 5")
@@ -120,7 +120,7 @@ import Vocabulary
         #expect(lastChange(fake)?.contains("# CONFLICT handling") == true)
     }
 
-    @Test func `an undecided text stays undecided however it is saved`() async {
+    @Test func `an unresolved conflict stays unresolved however it is saved`() async {
         for save in [
             { $0.replacing("\n", with: "\r\n") }, { "\u{FEFF}" + $0 },
             { $0.replacing("\n", with: "\r") }, { "---\n" + $0 },
@@ -145,7 +145,7 @@ import Vocabulary
             ),
         ]
     )
-    func `taking away, adding and changing are told apart`(
+    func `removing, adding and changing are distinguished`(
         mine: String,
         theirs: String,
         conflicts: Int
@@ -167,7 +167,7 @@ import Vocabulary
         #expect(lines.count { $0.hasPrefix("# CONFLICT") } == conflicts, "\(lines)")
     }
 
-    @Test func `a text that could not be read takes over others' changes once it can`() async {
+    @Test func `an unreadable text merges others' changes once it is readable`() async {
         let fake = system()
         fake.state.withLock { $0.edit = { _ in "spec: [" } }
         #expect(await fake.rota("job", "edit", "etl") == .failed)

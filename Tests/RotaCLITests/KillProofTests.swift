@@ -27,8 +27,7 @@ import Vocabulary
         })
     }
 
-    @Test func `fails for a run whose end nobody has confirmed, and says what to do`() async throws
-    {
+    @Test func `fails for a run whose end is unconfirmed, and says what to do`() async throws {
         let fake = master(run("lost", unconfirmed: Self.doubt))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
         #expect(await fake.rota("run", "kill", id, "--wait", "-o", "name") == .unconfirmed)
@@ -63,7 +62,7 @@ import Vocabulary
         (Reasons.endings.survivedKill().text, "still running on n2"),
         (Reasons.endings.handlerUnconfirmed().text, "application has not confirmed"),
     ])
-    func `goes by the reason if the master is too old to`(note: String, words: String) async {
+    func `uses the reason if the master is too old to confirm`(note: String, words: String) async {
         let killed = run("killed", unconfirmed: nil)
             .replacing(#""reason":"""#, with: #""reason":"killed by li; \#(note)""#)
         let old = master(killed)
@@ -71,7 +70,7 @@ import Vocabulary
         #expect(old.errors.contains(words))
     }
 
-    @Test func `is ordered for a lost run that nobody has taken over yet`() async {
+    @Test func `is ordered for a lost run that no node has taken over yet`() async {
         let closed = run("lost", unconfirmed: Self.doubt)
         let fake = master(closed.replacing(#""2026-11-20T11:55:31.100Z""#, with: "null"))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
@@ -79,7 +78,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("null", ExitCode.done), (doubt, .unconfirmed)])
-    func `goes by every part of a chain`(unconfirmed: String, code: ExitCode) async {
+    func `considers every shard of a chain`(unconfirmed: String, code: ExitCode) async {
         let part = "01JD8ZQ4V0000000000000000B"
         let tree = """
             {"instant":"2026-11-20T11:55:00Z","items":[{"name":"etl","state":"killed"},\

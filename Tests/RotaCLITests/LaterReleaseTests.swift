@@ -1,7 +1,7 @@
 import RotaCLI
 import Testing
 
-@Suite struct `Of a later release's answer` {
+@Suite struct `In a later release's response` {
     @Test func `an unknown action is shown, and counts as a change`() async {
         let plan = #"{"results":[{"kind":"job","name":"a","action":"rename","diff":["to b"]}]}"#
         let fake = FakeWorld(
@@ -48,18 +48,18 @@ import Testing
     }
 }
 
-@Suite struct `An answer of another program` {
+@Suite struct `A response from another program` {
     @Test(
         arguments: ["status", "job list", "incident list", "job pause a"],
         ["null", #"{"ok":1}"#, "[1]"]
     )
-    func `is no good news`(line: String, body: String) async {
+    func `is not taken as success`(line: String, body: String) async {
         let fake = FakeWorld(answer: { _ in Canned.json(body) })
         #expect(await fake.rota(line: line) == .failed)
         #expect(fake.output.isEmpty && fake.errors.contains("Is http://m1 a rota-master?"))
     }
 
-    @Test func `does not say that all is well by saying nothing`() async {
+    @Test func `is not taken as healthy because it lists no problems`() async {
         let fake = FakeWorld(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota(line: "status") == .failed && fake.output.isEmpty)
     }

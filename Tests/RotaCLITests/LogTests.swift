@@ -59,7 +59,7 @@ import Vocabulary
         )
     }
 
-    @Test func `stretches are printed as they are, and one that is cut is not taken for the end`()
+    @Test func `ranges are printed verbatim, and a truncated one is not mistaken for the end`()
         async
     {
         let body = """
@@ -77,7 +77,7 @@ import Vocabulary
         #expect(await cut.rota("run", "logs", id) == .unreachable)
     }
 
-    @Test func `the time for waiting ends a stream that stays open`() async {
+    @Test func `the wait timeout ends a stream that stays open`() async {
         let none = FlakyMaster(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
         let fake = following(none, run: "running", chunks: [[Self.line(0, "one"), "HANG"]])
         let code = await fake.rota("job", "run", "etl", "--follow", "--timeout", "5s")
@@ -87,7 +87,7 @@ import Vocabulary
         #expect(fake.errors.contains("run \(id) is still running"))
     }
 
-    @Test func `a log is taken up again once its master is back`() async {
+    @Test func `a log is resumed once its master is back`() async {
         for status in [0, 503] {
             let trouble = FlakyMaster(calls: 1..<4) { () throws(APITransportError) in
                 guard status > 0 else { throw .unreachable("refused") }
@@ -106,7 +106,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a master that was never reached is given up at once, a lost one in time`() async {
+    @Test func `a master that was never reached fails at once, a lost one after a timeout`() async {
         let never = FlakyMaster(calls: 0..<1_000) { () throws(APITransportError) in
             throw .unreachable("refused")
         }
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(fake.output == "one\n")
     }
 
-    @Test func `waiting for the end outlives a master's restart, but not its own time`() async {
+    @Test func `waiting for the end survives a master's restart, but not its own timeout`() async {
         let (pendingStart, id) = (pendingStart, id)
         let running = Canned.json(Canned.list(Canned.run("running")))
         func waiting(_ trouble: FlakyMaster) -> FakeWorld {
@@ -157,7 +157,7 @@ import Vocabulary
         #expect(await long.rota("job", "run", "etl", "--wait") == .unreachable)
     }
 
-    @Test func `a search says what it has looked at`() async {
+    @Test func `a search reports what it has scanned`() async {
         func hits(_ streams: [String], count: Int) -> FakeWorld {
             let lines = streams.enumerated().map { number, stream in
                 #"{"o":\#(number),"t":"2026-11-20T12:00:00Z","s":"\#(stream)","l":"x\#(number)"}"#

@@ -17,14 +17,14 @@ import Vocabulary
         answer: Canned.routes([:])
     )
 
-    @Test func `asks nobody, and says what it could not check`() async {
+    @Test func `contacts no server, and says what it could not check`() async {
         #expect(await fake.rota(line: "apply --check -f /good") == .done)
         #expect(fake.calls.isEmpty)
         #expect(fake.output == "✓ 2 manifests checked, no errors\n")
         #expect(fake.errors.hasPrefix("Not checked: whether the cluster has pool/db.\n"))
     }
 
-    @Test func `tells every fault of every file`() async {
+    @Test func `reports every error of every file`() async {
         #expect(await fake.rota(line: "apply --check -f /bad") == .failed)
         let beginnings = [
             "✕ /bad/b.yaml cannot be read: ",
@@ -37,7 +37,7 @@ import Vocabulary
         #expect(zip(lines, beginnings).allSatisfy { $0.hasPrefix($1) }, "\(fake.output)")
     }
 
-    @Test func `gives programs the file, the document and the place`() async throws {
+    @Test func `gives programs the file, the document and the position`() async throws {
         #expect(await fake.rota(line: "apply --check -f /bad -o json") == .failed)
         let answer = try JSON.parse(Array(fake.output.utf8))
         let faults = answer.items("faults")
@@ -62,13 +62,13 @@ import Vocabulary
         #expect(fake.output.split(separator: "\n").count == 1)
     }
 
-    @Test func `prunes the kinds that it has, and no word that is no kind`() async {
+    @Test func `prunes the kinds that it has, and rejects an unknown kind`() async {
         #expect(await fake.rota(line: "apply --check -f /good --prune") == .done)
         #expect(await fake.rota(line: "apply --check -f /pools --prune-kind pool") == .done)
         #expect(await fake.rota(line: "apply --check -f /pools --prune-kind pool,pols") == .usage)
     }
 
-    @Test func `is no plan`() async {
+    @Test func `is not a dry run`() async {
         #expect(await fake.rota(line: "apply --check --plan -f /good") == .usage)
     }
 }

@@ -1,7 +1,7 @@
 import RotaCLI
 import Testing
 
-@Suite struct `A command in a tenant that is not there` {
+@Suite struct `A command in a tenant that does not exist` {
     private let note = "note: there is no tenant shpo: did you mean shop?\n"
 
     private func system(status: Int = 200, near: String? = "shop") -> FakeWorld {
@@ -27,7 +27,7 @@ import Testing
         #expect(!fake.output.contains("did you mean"))
     }
 
-    @Test func `does not say that all is well`() async {
+    @Test func `does not report that everything is healthy`() async {
         let fake = system(near: nil)
         await fake.rota(line: "status --tenant shpo")
         #expect(fake.output.hasSuffix(" · no such tenant\n"))

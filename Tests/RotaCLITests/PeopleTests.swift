@@ -2,7 +2,7 @@ import Platform
 import RotaCLI
 import Testing
 
-@Suite struct `A command that would make a tenant` {
+@Suite struct `A command that would create a tenant` {
     private func system(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeWorld {
         FakeWorld(
             terminals: terminals,
@@ -54,7 +54,7 @@ import Testing
 
 @Suite struct `A command about a user` {
     @Test(arguments: [("", "still work"), (" --revoke-tokens", "are revoked")])
-    func `lists the tokens that she has made`(option: String, fate: String) async {
+    func `lists the tokens that the user has created`(option: String, fate: String) async {
         let fake = FakeWorld(answer: { _ in
             Canned.json(
                 #"{"tokens": [{"id": "5f0c", "name": "ci", "tenant": "*", "role": "admin"}]}"#
@@ -66,7 +66,7 @@ import Testing
         #expect(fake.calls.map { $0.url.contains("revoke_tokens=1") } == [!option.isEmpty])
     }
 
-    @Test func `names the rights that she loses beyond the tenant`() async {
+    @Test func `names the rights that the user loses beyond the tenant`() async {
         let fake = FakeWorld(
             terminals: [.input, .errors],
             input: "y\n",

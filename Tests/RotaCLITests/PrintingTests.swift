@@ -8,7 +8,10 @@ import Vocabulary
         arguments: [OutputFormat.json, .jsonl, .yaml],
         ["\u{1B}", "\u{7F}", "\u{85}", "\u{9B}", "\u{202E}", "\u{2066}"]
     )
-    func `steer nothing, and say the same`(format: OutputFormat, control: String) throws {
+    func `contain no control sequences, and keep their meaning`(
+        format: OutputFormat,
+        control: String
+    ) throws {
         let value = Value.object([
             "a\(control)": .string("失败\(control)[2J"), "lines": .string("one\n\\\(control)\n"),
         ])
@@ -19,7 +22,7 @@ import Vocabulary
         #expect(try (format == .yaml ? YAML.parse(bytes) : [JSON.parse(bytes)]) == [value])
     }
 
-    @Test func `leave the bytes alone of which digests are made`() {
+    @Test func `leave unchanged the bytes that digests are computed from`() {
         #expect(JSON.bytes("\u{9B}\u{202E}") == Array("\"\u{9B}\u{202E}\"".utf8))
     }
 }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct `The reference of rota` {
-    @Test func `is what its table says`() throws {
+    @Test func `matches its command table`() throws {
         // What follows a semicolon is about single commands, and stands under those.
         let codes = ExitCode.allCases.map {
             ["\($0.rawValue)", String($0.meaning.prefix { $0 != ";" })]
@@ -29,7 +29,7 @@ import Testing
 
     private func block(_ text: String) -> String { "```text\n\(text)```" }
 
-    @Test func `names exit codes only of commands that there are`() {
+    @Test func `names exit codes only of existing commands`() {
         let paths = Set(RotaTable.table.commands.map { $0.path.joined(separator: " ") })
         #expect(Set(CommandExit.named.flatMap(\.commands)).subtracting(paths) == [])
     }

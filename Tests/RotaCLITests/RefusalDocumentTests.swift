@@ -21,19 +21,19 @@ import Vocabulary
     }
 
     @Test(arguments: ["-o json", "-o jsonl"])
-    func `is passed on whole where a program reads`(option: String) async throws {
+    func `is passed on whole in machine-readable output`(option: String) async throws {
         let errors = await errors(of: "job show pay \(option)")
         #expect(try JSON.parse(Array(errors.utf8)) == JSON.parse(Array(Self.refusal.utf8)))
     }
 
     @Test(arguments: ["", " -o name"])
-    func `is told in words elsewhere`(option: String) async {
+    func `is printed as text otherwise`(option: String) async {
         #expect(
             await errors(of: "job show pay" + option) == "✕ Not found\n  There is no job pay.\n"
         )
     }
 
-    @Test func `names the manifest of each fault`() async throws {
+    @Test func `names the manifest of each error`() async throws {
         let faults =
             ##"[{"pointer":"#/items/1/spec","detail":"x"},{"pointer":"#/items/0","detail":"y"},"##
             + ##"{"pointer":"#/items","detail":"z"}]"##

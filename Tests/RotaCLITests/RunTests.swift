@@ -102,7 +102,7 @@ import Vocabulary
         #expect(await last.rota("job", "run", "etl", "--wait") == .runFailed)
     }
 
-    @Test func `starts that wait are listed and taken back`() async {
+    @Test func `pending starts are listed and cancelled`() async {
         let start =
             #"{"id":8,"job":"etl","instant":"2026-11-20T11:55:00Z","cause":"manual","#
             + #""cause_detail":"ann","waits":"for a node to claim it"}"#
@@ -124,7 +124,7 @@ import Vocabulary
         #expect(fake.output.hasSuffix("job/etl: 2 starts cancelled\n"))
     }
 
-    @Test func `many starts are taken back in batches, with progress on a terminal`() async {
+    @Test func `many starts are cancelled in batches, with progress on a terminal`() async {
         let fake = script([
             "DELETE /v1/jobs/etl/triggers?limit": [
                 Canned.json(#"{"items":[{"id":1},{"id":2}],"left":1}"#),
@@ -137,14 +137,14 @@ import Vocabulary
         #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
     }
 
-    @Test func `taking back starts ends although further ones keep coming`() async {
+    @Test func `cancelling starts terminates although more keep coming`() async {
         let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
         #expect(fake.errors.contains("2 more starts arrived during the cancellation"))
         #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
     }
 
-    @Test func `a master that knows no batches takes back all starts at once`() async {
+    @Test func `a master without batch support cancels all starts at once`() async {
         let refusal = #"{"status":400,"detail":"There is no parameter `limit` here."}"#
         let fake = FakeWorld(
             answer: Canned.routes([
@@ -170,7 +170,7 @@ import Vocabulary
         #expect(!whole.transcript.contains("Older"))
     }
 
-    @Test func `following goes on where it was cut, and no line comes twice or is lost`()
+    @Test func `following resumes after an interruption, and no line is repeated or lost`()
         async throws
     {
         func line(_ offset: Int, _ text: String, _ stream: String = "out") -> String {
@@ -216,7 +216,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "job-follow.txt")
     }
 
-    @Test func `a log that never comes back is given up`() async {
+    @Test func `a log that never comes back is abandoned`() async {
         let fake = script(
             ["GET /v1/runs/\(id)/log": [Canned.json("")]],
             chunks: Array(repeating: ["CUT"], count: 1_000)
@@ -224,7 +224,7 @@ import Vocabulary
         #expect(await fake.rota("run", "logs", id, "-f") == .unreachable)
     }
 
-    @Test func `a log that was cut does not look whole`() async {
+    @Test func `a truncated log does not look complete`() async {
         let line = "{\"o\":0,\"t\":\"2026-11-20T12:00:00Z\",\"s\":\"out\",\"l\":\"a\"}\n"
         let whole = line + "{\"next\":2,\"end\":4,\"complete\":true}\n"
         // The second page has no end, as of a master that was stopped.
@@ -278,7 +278,7 @@ import Vocabulary
         try expectGolden(apart.joined(separator: "\n"), named: "run-logs.txt")
     }
 
-    @Test func `a kill is asked for, ordered and proven`() async throws {
+    @Test func `a kill is requested, ordered and confirmed`() async throws {
         let fake = script([
             "GET /v1/runs/\(id)": [
                 open, open, open, open, open,

@@ -36,7 +36,7 @@ import Vocabulary
         }
     }
 
-    @Test func `indentation that cannot be seen is named`() async {
+    @Test func `invisible indentation characters are reported`() async {
         let text = "kind: job\nname: a\nspec:\n\u{A0}\u{A0}shell: x\n"
         let fake = FakeWorld(input: text, answer: applied)
         #expect(await fake.rota("apply", "-f", "-") == .failed)
@@ -55,7 +55,9 @@ import Vocabulary
         #expect(fake.errors.contains("Line 2") && !fake.errors.contains("rota_y"))
     }
 
-    @Test func `files in a folder are read by their endings in any case, others are named`() async {
+    @Test func `files in a folder are read by extension in any case, and others are reported`()
+        async
+    {
         func job(_ name: String) -> String { "{kind: job, name: \(name), spec: {shell: x}}" }
         let fake = FakeWorld(
             files: [
@@ -79,7 +81,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a question about schedules may come with a mark, and names no strange member`()
+    @Test func `a schedule query may have a byte order mark, but no unknown field`()
         async
     {
         let fake = FakeWorld(
@@ -102,8 +104,7 @@ import Vocabulary
         #expect(fake.errors.contains(#""id""#))
     }
 
-    @Test func `all faults of a manifest are told, or how many there are, and of which job`() async
-    {
+    @Test func `all errors of a manifest are reported or counted, with their job`() async {
         func told(_ count: Int) async -> String {
             let errors = (0..<count).map { number -> Value in
                 ["pointer": .string("#/items/1/spec/f\(number)"), "detail": "wrong"]

@@ -7,7 +7,7 @@ import Vocabulary
         "job add a --shell true --schedule 'weekdays at 9:30'",
         "job set etl schedule='weekdays at 9:30'", "job explain 'weekdays at 9:30' -o json",
     ])
-    func `is taken wherever a schedule is`(line: String) async {
+    func `is accepted wherever a schedule is`(line: String) async {
         let job = Canned.json(Canned.job("etl"))
         let fake = FakeWorld(answer: { _ in job })
         #expect(await fake.rota(line: line) == .done)
@@ -15,7 +15,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["job add a --shell true --schedule ", "job set etl schedule="])
-    func `that release 0.3.0 read in one of two ways is taken with a warning`(line: String) async {
+    func `that was ambiguous in release 0.3.0 is accepted with a warning`(line: String) async {
         let job = Canned.json(Canned.job("etl"))
         let fake = FakeWorld(answer: { _ in job })
         #expect(await fake.rota(line: line + "'daily at 9am and 5pm mon-fri'") == .done)

@@ -41,7 +41,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("overlap=allow:0", #"{"overlap":"allow:0"}"#),
         ("timout.of.later=3", #"{"timout":{"of":{"later":3}}}"#),
     ])
-    func `goes by the shape at its path`(edit: String, patch: String) async throws {
+    func `follows the type at its path`(edit: String, patch: String) async throws {
         #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
     }
 
@@ -122,7 +122,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("on-node", "where.nodes", "n1"), ("success", "shell.success", "2"),
         ("umask", "shell.umask", "027"), ("nice", "shell.nice", "5"),
     ])
-    func `takes what job add takes`(option: String, key: String, text: String) async throws {
+    func `accepts what job add accepts`(option: String, key: String, text: String) async throws {
         let added = try await sent(by: ["job", "add", "etl", "--shell=date", "--\(option)=\(text)"])
         let set = try await sent(by: ["job", "set", "etl", "shell.command=date", "\(key)=\(text)"])
         #expect(set == added)
@@ -140,7 +140,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #expect(try await sent(by: ["job", "set", "etl", edit], present: present) == json(patch))
     }
 
-    @Test func `of a tenant goes by the same shapes`() async throws {
+    @Test func `of a tenant follows the same types`() async throws {
         let edits = ["overlap=allow:3", "owner=7", "jobs=5", "zone=UTC", "description=1"]
         let expected: Value = [
             "description": "1", "quotas": ["jobs": 5],

@@ -31,14 +31,14 @@ import Testing
         }
     }
 
-    @Test func `every command of the table is carried out`() async {
+    @Test func `every command of the table is implemented`() async {
         let own = ["version", "help", "completion", "schema", "__complete"]
         let names = table.commands.map { $0.path.joined(separator: " ") }
         let handled = RotaTable.verbs.map { $0.command.path.joined(separator: " ") }
         #expect(Set(handled).union(own) == Set(names))
     }
 
-    @Test func `help of every command is as reviewed`() throws {
+    @Test func `the help of every command matches its golden file`() throws {
         var text = table.help(for: [])
         for group in table.groups { text += "\n----\n\n" + table.help(for: group.path) }
         let common = table.help(for: ["status"])
@@ -52,7 +52,7 @@ import Testing
         try expectGolden(text, named: "help.txt")
     }
 
-    @Test func `topics are as reviewed`() async throws {
+    @Test func `the help topics match their golden file`() async throws {
         let fake = FakeWorld()
         for topic in ["exit-codes", "environment", "formats", "schedules", "times"] {
             await fake.rota("help", topic)

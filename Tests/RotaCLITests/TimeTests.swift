@@ -30,7 +30,11 @@ import Vocabulary
         ("1h30m", "2026-11-20T22:00:00Z", "2026-11-21T01:00:00Z"),
         ("30000d", "1970-01-01T00:00:00Z", "2109-01-09T23:30:00Z"),
     ])
-    func `is counted the way that its option looks`(text: String, back: String, on: String) throws {
+    func `is resolved forwards or backwards, as its option requires`(
+        text: String,
+        back: String,
+        on: String
+    ) throws {
         #expect(try read(text, .back) == back)
         #expect(try read(text, .forward) == on)
     }
@@ -45,7 +49,10 @@ import Vocabulary
         ("2026-07-01 06:00 +08:00", "2026-06-30T22:00:00Z"),
         ("2026-07-01T06:00:00.250Z", "2026-07-01T06:00:00.250Z"),
     ])
-    func `that says its day means the same both ways`(text: String, instant: String) throws {
+    func `that names its day means the same in both directions`(
+        text: String,
+        instant: String
+    ) throws {
         #expect(try read(text, .back) == instant)
         #expect(try read(text, .forward) == instant)
     }
@@ -58,7 +65,7 @@ import Vocabulary
         #expect(try read(text, .forward) == nil)
     }
 
-    @Test func `goes by the clocks where they skip an hour`() throws {
+    @Test func `follows the wall clock when it skips an hour`() throws {
         let eve = "2026-03-28T11:00:00Z"
         #expect(try read("tomorrow 12:00", .forward, at: eve) == "2026-03-29T10:00:00Z")
         #expect(try read("02:30", .forward, at: eve) == "2026-03-29T01:00:00Z")
@@ -67,7 +74,7 @@ import Vocabulary
         #expect(try read("yesterday", .back, at: "2026-03-29T22:30:00Z") == "2026-03-28T23:00:00Z")
     }
 
-    @Test func `is the nearer one where clocks show it twice`() throws {
+    @Test func `is the nearer one if the wall clock shows it twice`() throws {
         let first = "2026-10-25T00:30:00Z"
         let second = "2026-10-25T01:30:00Z"
         #expect(try read("02:30", .forward, at: "2026-10-25T00:00:00Z") == first)

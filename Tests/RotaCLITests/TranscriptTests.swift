@@ -138,7 +138,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "jobs.txt")
     }
 
-    @Test func `what cannot be meant is refused before anything is asked`() async throws {
+    @Test func `invalid input is refused before any request`() async throws {
         let fake = fake([:])
         await fake.rota("job", "add", "Etl", "--shell", "true")
         await fake.rota("job", "add", "etl")
@@ -170,7 +170,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "refusals.txt")
     }
 
-    @Test func `a problem is told in three lines with its exit code`() async throws {
+    @Test func `a problem is printed in three lines with its exit code`() async throws {
         let fake = fake([
             "GET /v1/jobs/a": Canned.problem(401, "Not signed in", hint: "rota context show"),
             "GET /v1/jobs/b": Canned.problem(404, "There is no job b"),
@@ -246,7 +246,7 @@ import Vocabulary
         #expect(new.calls.map { $0.headers.contains { $0.name == "Rota-Min-Revision" } } == [false])
     }
 
-    @Test func `editing keeps the text if somebody else was faster`() async throws {
+    @Test func `editing keeps the text after a conflicting edit`() async throws {
         let job = Canned.json(Canned.job("etl"))
         let fake = fake([
             "GET /v1/jobs/etl": job,
@@ -263,7 +263,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "job-edit.txt")
     }
 
-    @Test func `apply shows the plan, asks where somebody can answer, and diff has its codes`()
+    @Test func `apply shows the plan and prompts if interactive, and diff has its exit codes`()
         async throws
     {
         let plan = """
@@ -398,7 +398,7 @@ import Vocabulary
         "jobs":2,"complete":true}
         """
 
-    @Test func `a master that has not looked at all jobs yet is asked on`() async throws {
+    @Test func `a master that has not scanned all jobs yet is asked to continue`() async throws {
         let count = Mutex(0)
         let answer: FakeWorld.Answer = { _ throws(APITransportError) in
             let asked = count.withLock { count in

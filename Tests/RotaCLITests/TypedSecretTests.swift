@@ -8,7 +8,7 @@ import Testing
         return FakeWorld(terminals: [.input, .errors], input: input, answer: Canned.routes(routes))
     }
 
-    @Test func `is asked for, and shown by no trace`() async {
+    @Test func `is prompted for, and appears in no trace`() async {
         let fake = fake(typing: "hunter2\n")
         #expect(await fake.rota(line: "secret set db --verbose") == .done)
         #expect(fake.errors.contains("Value of db (not shown): \n"))
@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(arguments: ["one\ntwo", String(repeating: "x", count: 4_095) + "\n"])
-    func `is refused where the terminal may have cut it`(input: String) async {
+    func `is refused if the terminal may have truncated it`(input: String) async {
         let fake = fake(typing: input)
         #expect(await fake.rota(line: "secret set db") == .failed)
         #expect(fake.errors.contains("rota secret set db < FILE"))

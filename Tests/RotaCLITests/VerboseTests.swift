@@ -10,7 +10,7 @@ import Testing
         }
     )
 
-    @Test func `shows each request and what came of it, and no token or body`() async {
+    @Test func `shows each request and its result, and no token or body`() async {
         #expect(await fake.rota(line: "job pause etl --reason hidden -v") == .done)
         #expect(
             fake.errors == """

@@ -22,7 +22,7 @@ import Testing
         "job add pay --shell date", "job rollback pay 1",
         "job add pay --shell date -o json", "apply -f pay.yaml", "diff -f pay.yaml",
     ])
-    func `is told once by each edit`(line: String) async {
+    func `is printed once by each edit`(line: String) async {
         let fake = system()
         await fake.rota(line: line)
         #expect(fake.errors == "! job/pay: mind the quote\n")
@@ -57,7 +57,7 @@ import Testing
         #expect(fake.errors.contains("The job's problems could not be read") == isWarned)
     }
 
-    @Test func `stands on the job's page`() async {
+    @Test func `appears on the job's page`() async {
         let fake = system()
         await fake.rota("job", "show", "pay")
         #expect(fake.output.contains("warning  mind the quote\n"))

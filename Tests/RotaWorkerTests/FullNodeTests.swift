@@ -15,7 +15,7 @@ private final class FullNode: Sendable {
     }
 }
 
-@Suite(.reapsLeftovers) struct `A worker that is turned away` {
+@Suite(.reapsLeftovers) struct `A worker that is rejected` {
     @Test func `says why once, and keeps trying`() async throws {
         let result = await #expect(processExitsWith: .success, observing: [\.standardErrorContent])
         {

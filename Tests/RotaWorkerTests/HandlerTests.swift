@@ -14,13 +14,13 @@ import Testing
         for name in ["a", "b"] { On(name) { _ in throw Skip(name) } }
     }
 
-    @Test func `hands a handler its payload, and keeps what it tells`() async throws {
+    @Test func `passes a handler its payload, and keeps what it reports`() async throws {
         let run = try await worker.test("close", Month(month: "2026-11"))
         #expect(run.output == "closing 2026-11\n::progress 100 two lines\n::set pages=40\n")
         #expect(run.results == ["pages": "40"])
     }
 
-    @Test func `takes no logged text for a result`() async throws {
+    @Test func `does not mistake logged text for a result`() async throws {
         let run = try await worker.test("quote")
         #expect(run.output == " ::set a=1\r\n ::set b=2\n" && run.results.isEmpty)
     }
@@ -30,7 +30,7 @@ import Testing
         await #expect(throws: WorkerError.self) { try await worker.test("c") }
     }
 
-    @Test func `fails for good on a payload of another shape`() async {
+    @Test func `fails permanently on a payload of another type`() async {
         let failure = await #expect(throws: Failed.self) { try await worker.test("close", 7) }
         #expect(failure?.retry == .never)
     }

@@ -53,13 +53,13 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test(arguments: 1...6)
-    func `never begins after a stop`(count: Int) throws {
+    func `never starts after a stop`(count: Int) throws {
         let stop = ContainerMachine.Event.stop(.terminate, hasProgram: false)
         let all = try actions(Self.good.prefix(count) + [stop, Self.good[count]])
         #expect(!all.contains(.confine(42)) && all.last == .cleanUp(isCreated: count >= 4))
     }
 
-    @Test func `has podman repaired, once`() throws {
+    @Test func `repairs podman once`() throws {
         let broken: [ContainerMachine.Event] = [
             .begun, .responded(.failed("invalid internal status")),
         ]
@@ -67,7 +67,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
         #expect(try actions(broken + broken).last == .cleanUp(isCreated: false))
     }
 
-    @Test func `pulls as its job says`() throws {
+    @Test func `pulls images by its job's pull policy`() throws {
         #expect(try actions([.begun, Self.good[3]], pull: .always).last == .call(.pull))
         #expect(try actions(Self.good.prefix(2), pull: .never).last == .cleanUp(isCreated: false))
     }
@@ -99,7 +99,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
         #expect(try allows(task, "image alpine\nmount /in:ro /out") == isAllowed)
     }
 
-    @Test func `keeps a tenant's images, and its own network, from others`() throws {
+    @Test func `isolates a tenant's images and network from other tenants`() throws {
         var task = try task("alpine")
         #expect(try allows(task, "tenant a image alpine"))
         #expect(try !allows(task, "tenant b image alpine"))
@@ -108,9 +108,9 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test(arguments: ["dir:/tmp", "--privileged", "A", "a b", "a/../b", "a@sha256:0", ""])
-    func `knows no image by such a name`(text: String) { #expect(ImageName(text) == nil) }
+    func `rejects an invalid image name`(text: String) { #expect(ImageName(text) == nil) }
 
-    @Test func `shows no value among podman's arguments, and lets none steer podman`() throws {
+    @Test func `exposes no value in podman's arguments, and lets none control podman`() throws {
         let user = try #require(try HostUser.named("nobody"))
         var task = try task()
         task.environment = ["LD_PRELOAD": "sesame", "KEY": "open\nsesame"]
@@ -123,7 +123,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
         #expect(throws: SpawnError.self) { try ContainerPlan(task, of: RunID("r"), as: user) }
     }
 
-    @Test func `offers a user ids that nobody has`() throws {
+    @Test func `offers a user a range of unused ids`() throws {
         let user = try #require(try HostUser.named("nobody"))
         #expect(SubordinateIDs.missing(for: user, in: ["nobody:1:9", "nobody:1:9"]) == nil)
         let range = SubordinateIDs.missing(for: user, in: ["nobody:1:9", "li:90000000:9"])

@@ -55,7 +55,7 @@ import Vocabulary
     }
 }
 
-@Suite struct `An executor's answer to a run` {
+@Suite struct `An executor's response to a run` {
     @Test(
         arguments: [
             (200, #"{"code": 200}"#, nil), (200, "ok", nil),

@@ -61,7 +61,7 @@ import Vocabulary
         #expect(try await run(as: "bank", use).reason.hasPrefix("tls.key: \(both) is not below"))
     }
 
-    @Test func `is needed also just after somebody has used its certificate`() async throws {
+    @Test func `is still required just after its certificate was used`() async throws {
         #expect(try await run(as: "bank").state == .succeeded)
         let report = try await run(as: "shop") {
             $0.files.key = try folder.write(text(of: "server.key"), to: "other.key")
@@ -69,7 +69,7 @@ import Vocabulary
         #expect(report.state == .failed, "\(report.reason)")
     }
 
-    @Test func `comes with certificates that are files, and no pipes`() async throws {
+    @Test func `comes with certificates that are regular files, not pipes`() async throws {
         let code = unsafe mkfifo(folder.path("pipe"), 0o600)
         try #require(code == 0)
         let reports = [

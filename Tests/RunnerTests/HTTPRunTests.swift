@@ -88,7 +88,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `no other address gets a request that one has redirected`() async throws {
+    @Test func `a redirected request is not sent to another address`() async throws {
         let http = RoutedHTTP(["https://a.example/1": (302, "/gone")])
         let get = task("https://a.example/1") { $0.fallbacks = ["https://b.example"] }
         _ = try await HTTPRunFixture(get, http).ending()
@@ -114,7 +114,7 @@ import Vocabulary
     @Test(arguments: [
         "https://b.example/", "https://a.example:444/", "//b.example/", "https://sub.a.example/",
     ])
-    func `a redirect to another server takes no secret along`(location: String) async throws {
+    func `a redirect to another server forwards no secret`(location: String) async throws {
         let target = location.hasPrefix("//") ? "https:" + location : location
         let http = RoutedHTTP(["https://a.example/1": (301, location), target: (200, "")])
         let get = task("https://a.example/1") {
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(call.addresses != nil)
     }
 
-    @Test func `a redirect that would do harm is not followed, and why is said`() async throws {
+    @Test func `an unsafe redirect is not followed, and the reason is given`() async throws {
         let http = RoutedHTTP([
             "https://a.example/down": (302, "http://a.example/"),
             "https://a.example/away": (307, "https://b.example/"),
@@ -212,7 +212,7 @@ extension HTTPRunnerTests {
         }
     }
 
-    @Test func `after a 202 the run goes on until it is told`() async throws {
+    @Test func `after a 202 the run continues until its callback`() async throws {
         let http = RoutedHTTP(["https://a.example/start": (202, "/jobs/7")])
         for (outcome, why) in [
             (CallbackOutcome(succeeded: true), nil),
@@ -235,7 +235,7 @@ extension HTTPRunnerTests {
         }
     }
 
-    @Test func `a word that is quicker than the answer counts`() async throws {
+    @Test func `a callback that arrives before the response counts`() async throws {
         let http = RoutedHTTP(["https://a.example/start": (202, "")], isHeld: true)
         let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
         #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
@@ -243,7 +243,9 @@ extension HTTPRunnerTests {
         #expect(try await httpRun.ending() == .judged(.httpStatus(202), failure: nil))
     }
 
-    @Test func `a kill tells the server that does the work, if it said where`() async throws {
+    @Test func `a kill is sent to the server that does the work, if it gave an address`()
+        async throws
+    {
         let http = RoutedHTTP(["https://a.example/start": (202, "/jobs/7")])
         let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
         try await requireEventually { !httpRun.notes.isEmpty }
@@ -263,7 +265,7 @@ extension HTTPRunnerTests {
         #expect(away.calls.count == 1)
     }
 
-    @Test func `a word from outside is read with suspicion`() throws {
+    @Test func `a callback from outside is validated`() throws {
         let sound = try CallbackOutcome(body: Array(#"{"state":"failed","message":"x"}"#.utf8))
         #expect(sound == CallbackOutcome(succeeded: false, message: "x"))
         for text in ["", "[]", "{}", #"{"state":"done"}"#, #"{"state":1}"#, "{\"state\":\"fail"] {

@@ -23,7 +23,7 @@ import Vocabulary
 
     private func text(_ text: String) -> HTTPBody { .bytes(Array(text.utf8)) }
 
-    @Test func `a server that never answers is left at the timeout, connecting or not`()
+    @Test func `a server that never responds is abandoned at the timeout, connected or not`()
         async throws
     {
         let silent = try SilentServer()
@@ -104,7 +104,7 @@ import Vocabulary
         silent.stop()
     }
 
-    @Test func `a huge body is taken whole, and the log keeps its limit`() async throws {
+    @Test func `a huge body is read whole, and the log keeps its limit`() async throws {
         let server = try serve { _ in
             HTTPResponse(status: 200, body: .stream(HugeBody(chunks: 200)))
         }
@@ -119,7 +119,9 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a packed answer is unpacked, whoever packs without being asked`() async throws {
+    @Test func `a compressed response is decompressed, even if that was not requested`()
+        async throws
+    {
         // `{"state": "done"}`, as gzip(1) packs it.
         let packed: [UInt8] = [
             31, 139, 8, 0, 0, 0, 0, 0, 2, 3, 171, 86, 42, 46, 73, 44, 73, 85, 178, 82, 80, 74, 201,
@@ -165,7 +167,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a private authority and a certificate of one's own are files of the node`()
+    @Test func `a private authority and a client certificate are files on the node`()
         async throws
     {
         let authority = try await PrivateAuthority()

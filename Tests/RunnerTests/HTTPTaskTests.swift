@@ -13,7 +13,7 @@ import Vocabulary
 @testable import RunnerFixtures
 
 @Suite struct HTTPTaskTests {
-    @Test func `the answer's body is the output and its status the exit`() async throws {
+    @Test func `the response body is the output and its status is the exit status`() async throws {
         let http = ScriptedHTTP(status: 200, chunks: ["hel", "lo\nwor", "ld"])
         let world = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a/b"))
@@ -29,7 +29,7 @@ import Vocabulary
         (#"{"a":1}"#, "application/json"), ("a=1&b=x+%7B", "application/x-www-form-urlencoded"),
         ("<a b='1'/>", "text/plain; charset=utf-8"),
     ])
-    func `a timer's payload is labelled as what it is`(
+    func `a timer's payload gets the right content type`(
         _ payload: String,
         _ type: String
     ) async throws {
@@ -101,7 +101,7 @@ import Vocabulary
         #expect(key == "00112233445566778899aabbccddeeff/2027-01-15T08:00:00Z/timer/\(end)")
     }
 
-    @Test func `a status that does not count as success fails the run, body and all`() async throws
+    @Test func `a status that is not a success fails the run, and the body is logged`() async throws
     {
         let world = try RunFixture(http: ScriptedHTTP(status: 503, chunks: ["busy\n"]))
         let order = RunOrder.http(HTTPTask(url: "http://a"))
@@ -114,7 +114,7 @@ import Vocabulary
         #expect(try await world.run(.http(task)).state == .succeeded)
     }
 
-    @Test func `a parameter cannot lead a request to another path`() async throws {
+    @Test func `a parameter cannot change the path of a request`() async throws {
         let http = ScriptedHTTP(status: 200)
         let world = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/v1/accounts/7/sessions/{{parameters.id}}")
@@ -135,7 +135,7 @@ import Vocabulary
         #expect(http.calls.map(\.url) == ["http://a/v1/accounts/7/sessions/"])
     }
 
-    @Test func `a parameter with json in front cannot rewrite the body`() async throws {
+    @Test func `a parameter with the json prefix cannot inject into the body`() async throws {
         let http = ScriptedHTTP(status: 200)
         let world = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/pay")
@@ -148,7 +148,7 @@ import Vocabulary
         #expect(body == ["amount": 5, "note": .string(note)])
     }
 
-    @Test func `no answer fails the run with the client's words`() async throws {
+    @Test func `a missing response fails the run with the client's error`() async throws {
         let world = try RunFixture(http: ScriptedHTTP(status: nil))
         let report = try await world.run(.http(HTTPTask(url: "http://a")))
         #expect(report.state == .failed)
@@ -168,7 +168,7 @@ import Vocabulary
         #expect(report.reason == "killed by ann")
     }
 
-    @Test func `a client that does not hear of the end is given up at KILL`() async throws {
+    @Test func `a client that ignores the cancellation is abandoned at KILL`() async throws {
         let http = ScriptedHTTP(status: 200, hangs: .forEver)
         let world = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a")) { $0.timeout = .milliseconds(50) }

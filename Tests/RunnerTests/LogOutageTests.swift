@@ -23,7 +23,7 @@ struct LogOutageTests {
     }
 
     @Test(arguments: [FlakySink.Availability.away, .mute])
-    func `what is printed while the store is away is there once, in order`(
+    func `output during a store outage is stored once, in order`(
         _ availability: FlakySink.Availability
     ) async throws {
         let world = try RunFixture(sink: sink)
@@ -43,7 +43,7 @@ struct LogOutageTests {
         #expect(try await world.log(of: order) == expected)
     }
 
-    @Test func `of too much output head and tail are kept, and the run is not held up`()
+    @Test func `excess output keeps its head and tail, and does not block the run`()
         async throws
     {
         sink.availability = .away
@@ -62,7 +62,7 @@ struct LogOutageTests {
         #expect(said == printed - kept)
     }
 
-    @Test func `a log that cannot be closed is closed later, and its run not forgotten before`()
+    @Test func `a log that cannot be closed is closed later, and its run is kept until then`()
         async throws
     {
         sink.availability = .unclosing
@@ -148,7 +148,9 @@ struct LogOutageTests {
         return batch.lines.map { String(decoding: $0.text, as: UTF8.self) }
     }
 
-    @Test mutating func `pauses grow, and every try is the same batch at the same place`() throws {
+    @Test mutating func `retries back off, and each sends the same batch at the same offset`()
+        throws
+    {
         try begin("first")
         print("second")
         var pauses: [Duration] = []
@@ -171,7 +173,7 @@ struct LogOutageTests {
         #expect(pauses.last == .seconds(5))
     }
 
-    @Test mutating func `a log is given up a minute after its run, and ended when it can be`()
+    @Test mutating func `a log is abandoned a minute after its run, and closed when possible`()
         throws
     {
         try begin("first")
@@ -206,7 +208,7 @@ struct LogOutageTests {
         }
     }
 
-    @Test mutating func `what a store has lost is said, and the log goes on`() throws {
+    @Test mutating func `output that a store has lost is reported, and the log continues`() throws {
         try begin("first")
         print("second")
         let work = try next()
@@ -246,7 +248,7 @@ struct LogOutageTests {
         #expect(log.isComplete && log.lostBytes == 0)
     }
 
-    @Test mutating func `a sink that fails does not hold the task up, one that is slow does`()
+    @Test mutating func `a failing sink does not block the task, but a slow one does`()
         throws
     {
         try begin("first")

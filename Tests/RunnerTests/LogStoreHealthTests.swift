@@ -16,7 +16,7 @@ import Vocabulary
             (.misconfigured("wrong password"), true), (.closed(RunID("run")), false), (nil, true),
         ] as [(LogError?, Bool)]
     )
-    func `that fails or hangs is reported before a log is given up`(
+    func `that fails or hangs is reported before a log is abandoned`(
         error: LogError?,
         isFault: Bool
     ) throws {

@@ -60,7 +60,7 @@ import Vocabulary
         ("program /opt/jobs/", "bin/sendmail` to it"), ("serve bank", "`serve shop`"),
         ("user backup", "does not allow tasks as the user"),
     ])
-    func `is not started against the rule, and may be once that is fixed`(
+    func `is not started if the rule forbids it, but is once the rule is fixed`(
         rule: String,
         words: String
     ) async throws {

@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Runner
 
 /// What these are to catch: bytes that are passed on and say too much, or the wrong thing.
-@Suite struct `An order that is not written anew` {
+@Suite struct `An order with a cached encoding` {
     private var order = RunOrder.shell("echo \"é\"")
 
     @Test mutating func `has the same line, until its spec is changed`() {
@@ -30,14 +30,14 @@ import Vocabulary
         #expect(orders[1] == order && orders[0] != order)
     }
 
-    @Test func `has nothing of a job that an older runner could not read`() {
+    @Test func `contains no job field that an older runner could not read`() {
         var job = Job(spec: order.spec)
         job.applySet = "shop"
         #expect(StoredBody(JobDocument.encodeBody(job), of: job).bytes == nil)
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `is in the journal without what it hides`(hasSecret: Bool, hasExecutors: Bool) throws {
+    func `is journaled without its secrets`(hasSecret: Bool, hasExecutors: Bool) throws {
         let folder = try TestFolder()
         var sent = order
         if hasSecret { sent.secrets = DecryptedSecrets(["key": "sesame"]) }

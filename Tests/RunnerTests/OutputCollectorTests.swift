@@ -19,7 +19,7 @@ import Vocabulary
         return lines
     }
 
-    @Test(.tags(.randomized)) func `lines do not depend on how the bytes were cut`() {
+    @Test(.tags(.randomized)) func `lines do not depend on chunk boundaries`() {
         let text = Array("one\n\ntwo \r\n\u{1F600}\nlast".utf8)
         for seed in UInt64(0)..<200 {
             var random = SeededGenerator(seed: seed)
@@ -51,7 +51,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `a line beyond 64 KB is split at the same places, however it was cut`() {
+    func `a line beyond 64 KB is split at the same places for any chunk boundaries`() {
         for length in [65_535, 65_536, 65_537, 131_072, 150_000] {
             let long = Array(repeating: UInt8(0x61), count: length)
             let text = Array("a\n".utf8) + long + Array("\nb\n".utf8)
@@ -89,7 +89,7 @@ import Vocabulary
         #expect(printed == [Array("done".utf8), Array("more".utf8)])
     }
 
-    @Test func `a secret is not to be seen, not even on both sides of a split`() {
+    @Test func `a secret is masked, even across a split`() {
         let secret = Array("hunter2".utf8)
         for place in 65_520...65_540 {
             var collector = OutputCollector(mask: SecretMask([secret]))
@@ -104,7 +104,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what may become a secret is in the log at the end`() {
+    @Test func `a partial match of a secret is flushed to the log at the end`() {
         var collector = OutputCollector(mask: SecretMask([Array("hunter2".utf8)]))
         collector.append(Array("hunter2 hunt".utf8), from: .out, at: now)
         collector.append(Array("er".utf8), from: .err, at: now)
@@ -113,7 +113,7 @@ import Vocabulary
     }
 
     @Test(arguments: [1 << 20, 300_000, 20_000])
-    func `of lines that nobody takes the first and the last stay, with a note`(_ limit: Int) {
+    func `of unconsumed lines the first and the last are kept, with a note`(_ limit: Int) {
         var collector = OutputCollector()
         collector.limit = limit
         for number in 0..<300_000 {

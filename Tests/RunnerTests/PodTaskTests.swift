@@ -10,7 +10,7 @@ import Vocabulary
 @Suite struct `A Pod task` {
     private let task = PodTask(anyOf: "prod")
 
-    @Test func `is held back, bounded, and gets its values as they are`() throws {
+    @Test func `is gated and bounded, and gets its values verbatim`() throws {
         var task = task
         task.spec = [
             "containers": [["name": "a"], ["name": "b", "env": [["name": "A"], ["name": "B"]]]]
@@ -30,7 +30,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["a", "shop/a._b", String(repeating: "a/", count: 60)])
-    func `has a name that Kubernetes takes`(job: String) {
+    func `has a name that Kubernetes accepts`(job: String) {
         let run = RunID("01MAZPP32J48MQDVRKTZRMGHWQ")
         #expect(PodSite.isName(PodReference(site: task.site, job: job, run: run).name))
     }
@@ -52,7 +52,7 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `is begun anew only if its gate was never opened`(isOpened: Bool) {
+    func `is restarted only if its gate was never opened`(isOpened: Bool) {
         var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
         machine.mayPodHaveStarted = isOpened
         let actions = machine.handle(
@@ -125,7 +125,7 @@ import Vocabulary
         #expect(pod.terms == task && pod.keepFailed == .seconds(60) && pod.droppedPartsNote == nil)
     }
 
-    @Test func `knows its container after a webhook has dropped its marks`() throws {
+    @Test func `finds its container after a webhook has dropped its marks`() throws {
         var task = task
         task.spec = ["containers": [["name": "a"], ["name": "b"]]]
         task.container = "b"
@@ -202,7 +202,7 @@ import Vocabulary
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `has each line once, wherever its readings break`(seed: UInt64) {
+    func `has each line once, wherever its stream is interrupted`(seed: UInt64) {
         var chance = SeededGenerator(seed: seed)
         let file = Array((0..<2_500).map(line).joined().utf8.dropLast())
         var log = PodLog()
@@ -234,7 +234,7 @@ import Vocabulary
         #expect(log.append(Array(line(0).utf8)) == [.gap])
     }
 
-    @Test func `does not take the kubelet's words for output`() {
+    @Test func `does not mistake the kubelet's messages for output`() {
         var log = PodLog()
         let pieces = log.append(Array("unable to retrieve container logs".utf8)) + log.end()
         #expect(pieces == [] && log.kubeletError == "unable to retrieve container logs")

@@ -12,7 +12,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-@Suite struct `A kill of work elsewhere` {
+@Suite struct `A kill of remote work` {
     /// Agrees to everything: as an executor it is idle, and other requests it takes with a 202.
     private final class Server: HTTPSending {
         let asked = Mutex<[String]>([])

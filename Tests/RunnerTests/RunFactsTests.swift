@@ -11,7 +11,9 @@ import Vocabulary
 
 @Suite(.tags(.integration), .serialized)
 struct RunFactsTests {
-    @Test func `what a task says of itself is noted while it runs and at its end`() async throws {
+    @Test func `a task's progress and results are recorded while it runs and at its end`()
+        async throws
+    {
         let world = try RunFixture()
         let order = RunOrder.shell(
             "echo ::progress 40 dumping; echo ::set rows=1; sleep 60"
@@ -34,7 +36,7 @@ struct RunFactsTests {
         #expect(facts.results == ["a": "b"])
     }
 
-    @Test func `a task that says much is noted now and then, and its last word is kept`()
+    @Test func `frequent progress is recorded periodically, and the last value is kept`()
         async throws
     {
         let sink = FlakySink()
@@ -53,7 +55,7 @@ struct RunFactsTests {
         #expect(notes >= 2 && notes <= most, "\(notes) notes")
     }
 
-    @Test func `a result that is dropped is named in the log, and no earlier value travels`()
+    @Test func `a dropped result is named in the log, and no earlier value is passed on`()
         async throws
     {
         let world = try RunFixture()

@@ -72,7 +72,7 @@ import Vocabulary
         return String(decoding: line ?? [], as: UTF8.self)
     }
 
-    @Test func `has the texts byte for byte, and those with a first line can be run`() async throws
+    @Test func `has the files byte for byte, and those with a shebang are executable`() async throws
     {
         let world = try world()
         let files = ["a/b/text": "e\u{301}\r\n{{job}}", "a/tool": "#!/bin/sh\necho ran"]
@@ -146,7 +146,9 @@ import Vocabulary
         try await requireNothingLeft(by: world)
     }
 
-    @Test func `goes after a timeout, a failed start, and with processes left`() async throws {
+    @Test func `is removed after a timeout, a failed start, and with leftover processes`()
+        async throws
+    {
         let world = try world()
         var slow = order("exec sleep 60")
         slow.spec.timeout = .milliseconds(50)
@@ -160,7 +162,9 @@ import Vocabulary
         try await requireNothingLeft(by: world)
     }
 
-    @Test func `goes with closed and deep folders, and no link is followed`() async throws {
+    @Test func `is removed with unreadable and deep subfolders, and no link is followed`()
+        async throws
+    {
         let world = try world()
         let outside = try folder.make("outside", mode: 0o777)
         try FileStore.rewrite(outside + "/kept", with: [])
@@ -176,7 +180,7 @@ import Vocabulary
         #expect(FileStore.names(in: outside) == ["kept"] && FileStore.mode(of: outside) == 0o777)
     }
 
-    @Test func `of a previous life is removed by the next`() async throws {
+    @Test func `of a previous runner is removed by the next`() async throws {
         let world = try world()
         let former = folders(of: world)
         for _ in 1...3 {
@@ -188,7 +192,7 @@ import Vocabulary
         try await requireEventually { FileStore.names(in: world.folder + "/run-folders") == [] }
     }
 
-    @Test func `is all that the next life removes from the shelf`() async throws {
+    @Test func `is all that the next runner removes from the parent folder`() async throws {
         let world = try world()
         let left = try folders(of: world).make(with: [], for: .own)
         let parentFolder = URL(filePath: left.path).deletingLastPathComponent().path
@@ -201,7 +205,9 @@ import Vocabulary
     }
 
     @Test(arguments: [false, true])
-    func `is forgotten once a file or a link has the name of its shelf`(isLink: Bool) async throws {
+    func `is forgotten once a file or a link has replaced its parent folder`(
+        isLink: Bool
+    ) async throws {
         let world = try world()
         let left = try folders(of: world).make(with: [], for: .own)
         let parentFolder = URL(filePath: left.path).deletingLastPathComponent().path
@@ -222,7 +228,7 @@ import Vocabulary
     }
 
     @Test(.needsRoot, arguments: [false, true])
-    func `is not removed once it is another user's`(isLeftover: Bool) async throws {
+    func `is not removed once another user owns it`(isLeftover: Bool) async throws {
         let world = try world()
         let folders = folders(of: world)
         let nobody = try #require(try HostUser.named("nobody"))
@@ -235,7 +241,7 @@ import Vocabulary
         withExtendedLifetime(world) {}
     }
 
-    @Test func `is not made behind a link that has taken the name of its shelf`() async throws {
+    @Test func `is not created behind a link that has replaced its parent folder`() async throws {
         let world = try world()
         let parentFolder = try #require(
             try await printed(by: order("dirname $ROTA_FILES"), in: world).first
@@ -247,7 +253,7 @@ import Vocabulary
         withExtendedLifetime(world) {}
     }
 
-    @Test func `that cannot be written fails the run with a sentence`() async throws {
+    @Test func `that cannot be written fails the run with an explanation`() async throws {
         let world = try world()
         try FileManager.default.removeItem(atPath: place)
         let reason = try await world.run(order("true")).reason
@@ -255,7 +261,7 @@ import Vocabulary
         #expect(!FileStore.exists(world.folder + "/run-folders"), "nothing is noted in vain")
     }
 
-    @Test func `does not lead round the host's rule`() async throws {
+    @Test func `does not bypass the host rule`() async throws {
         let world = try world { $0.programs = ["/usr/bin/sh"] }
         func finding(_ name: String) -> RunOrder {
             order("echo ran", by: "/usr/bin/env \(name)") { $0.environment["PATH"] = "/usr/bin" }
@@ -278,7 +284,7 @@ import Vocabulary
         try await requireNothingLeft(by: fenced)
     }
 
-    @Test func `does not tell by its refusal what lies on a job's PATH`() async throws {
+    @Test func `does not reveal in its refusal what is on a job's PATH`() async throws {
         let world = try world { $0.programs = ["/usr/bin/sh"] }
         try folder.write("", to: "there/sh", mode: 0o700)
         var reasons: Set<String> = []

@@ -34,7 +34,7 @@ import Vocabulary
 
     private func size() throws -> Int { try FileStore.read(folder + "/runs.journal").count }
 
-    @Test func `the next life finds orders, leaders and reports of all runs`() throws {
+    @Test func `the next runner recovers the orders, leaders and reports of all runs`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let orders = orders(3)
         for order in orders.reversed() { try journal.recordIntent(order) }
@@ -57,7 +57,7 @@ import Vocabulary
     }
 
     /// The runner of the next release reads them.
-    @Test func `the lines keep their form`() throws {
+    @Test func `the format of the lines is stable`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let order = RunOrder.shell("exit 3")
         let leader = ProcessEntry(processID: 77, parent: 1, group: 77, session: 77, startTime: 9)
@@ -75,7 +75,7 @@ import Vocabulary
         #expect(lines == steps.map { "\(order.grant.run) \($0)" })
     }
 
-    @Test func `the tokens of executors are not written down`() throws {
+    @Test func `the tokens of executors are not journaled`() throws {
         var order = RunOrder.shell("exit 3")
         order.grant.inputs = [
             ExecutorTask.executorsInput: #"{"http://app:9999": "zebra"}"#, "parameters.day": "1",
@@ -100,7 +100,7 @@ import Vocabulary
         #expect(told == RunnerEvent.known(order).line)
     }
 
-    @Test func `a record that was cut short hides no other`() throws {
+    @Test func `a truncated record hides no other`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let both = orders(2)
         let (order, other) = (both[0], both[1])
@@ -118,7 +118,7 @@ import Vocabulary
         #expect(found.map(\.processID) == [nil, nil])
     }
 
-    @Test func `what is forgotten is gone, and takes no room when nothing else is left`() throws {
+    @Test func `forgotten runs are removed, and an empty journal takes no space`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let orders = (0..<2).map { _ in RunOrder.shell("exit 3") }
         for order in orders { try journal.recordIntent(order) }
@@ -224,8 +224,7 @@ import Vocabulary
         arguments: [("", true), (nil, false), (#"r {"boot":"b","order":{}}"#, false)]
             as [(String?, Bool)]
     )
-    func `a session is resumed only beside a complete journal`(_ text: String?, isKept: Bool) throws
-    {
+    func `a session is resumed only with a complete journal`(_ text: String?, isKept: Bool) throws {
         try FileStore.makeFolder(folder, mode: 0o700)
         try FileStore.rewrite(RunnerFile.sessionPath(in: folder), with: [])
         if let text { try FileStore.rewrite(folder + "/runs.journal", with: Array(text.utf8)) }

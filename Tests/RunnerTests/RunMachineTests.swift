@@ -58,7 +58,7 @@ import Vocabulary
         )
     }
 
-    @Test func `output may close and processes go in any order`() {
+    @Test func `output may close and processes may exit in any order`() {
         let orders: [[RunMachine.Event]] = [
             [.outputClosed, .ended(.exit(.code(0))), .treeGone],
             [.ended(.exit(.code(0))), .outputClosed, .treeGone],
@@ -78,7 +78,7 @@ import Vocabulary
         (.httpStatus(204), "succeeded, HTTP 204"),
         (.httpStatus(503), "failed, HTTP 503: HTTP 503; expected 200 to 299"),
     ])
-    func `the exit decides`(status: Vocabulary.ExitStatus, verdict: String) {
+    func `the exit status decides the outcome`(status: Vocabulary.ExitStatus, verdict: String) {
         let lines = transcript([
             (0, .granted), (0, .started), (1, .outputClosed), (1, .ended(.exit(status))),
             (1, .treeGone),
@@ -106,7 +106,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a timeout goes the ladder, and TERM suffices`() {
+    @Test func `a timeout begins the signal escalation, and TERM suffices`() {
         #expect(
             transcript(
                 timeout: .seconds(5),
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(end(after: .shutdown(grace: .zero))?.hasPrefix("101 returned") == true)
     }
 
-    @Test func `who ignores TERM is sent KILL until nobody is left`() {
+    @Test func `processes that ignore TERM get KILL until none is left`() {
         #expect(
             transcript([
                 (0, .granted), (0, .started), (100, killed), (10_100, .deadlineReached),
@@ -150,7 +150,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a kill order may bring its own grace, and none at all`() {
+    @Test func `a kill order may set its own grace period, including zero`() {
         let lines = transcript([
             (0, .granted), (0, .started), (5, .kill(author: "bob", grace: .zero)),
         ])
@@ -161,7 +161,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a second order can only hurry, and the first cause stands`() {
+    @Test func `a second order can only shorten the grace period, and the first cause stands`() {
         let lines = transcript([
             (0, .granted), (0, .started), (0, killed),
             (10, .kill(author: "bob", grace: .seconds(60))),
@@ -175,7 +175,7 @@ import Vocabulary
         #expect(lines.last?.hasPrefix("1023 killed, signal 9: killed by ann") == true)
     }
 
-    @Test func `a kill during the start takes hold as soon as there is something to end`() {
+    @Test func `a kill during the start takes effect as soon as there is a process`() {
         #expect(
             transcript([(0, .granted), (1, killed), (2, .started), (3, .deadlineReached)])
                 == ["0 start", "2 note: killed by ann", "2 TERM", "2 wake at 10002"]
@@ -215,7 +215,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a stopping node lets runs go on as long as it has patience`() {
+    @Test func `a stopping node lets runs continue for its grace period`() {
         let shutdown = RunMachine.Event.shutdown(grace: .seconds(3))
         let patient = transcript([
             (0, .granted), (0, .started), (1, shutdown), (2_000, .ended(.exit(.code(0)))),
@@ -228,7 +228,7 @@ import Vocabulary
         #expect(late.contains("3001 TERM"))
     }
 
-    @Test func `what the task left behind may print on for a while and is then ended`() {
+    @Test func `leftover processes may print for a while and are then terminated`() {
         let lines = transcript([
             (0, .granted), (0, .started), (0, .ended(.exit(.code(0)))), (1, .treeAlive),
             (50, .deadlineReached), (51, .treeAlive), (2_000, .deadlineReached),
@@ -249,7 +249,7 @@ import Vocabulary
         )
     }
 
-    @Test func `what the task left behind is left alone if the job says so`() {
+    @Test func `leftover processes are left alone if the job says so`() {
         let lines = transcript(
             leftovers: .leave,
             [
@@ -269,7 +269,7 @@ import Vocabulary
         #expect(!quick.contains { $0.hasSuffix("leave") })
     }
 
-    @Test func `what the task left behind is waited for if the job says so, up to its timeout`() {
+    @Test func `leftover processes are awaited if the job says so, up to its timeout`() {
         let beginning: [(Int, RunMachine.Event)] = [
             (0, .granted), (0, .started), (100, .ended(.exit(.code(0)))), (101, .treeAlive),
             (50_000, .deadlineReached), (50_001, .treeAlive),
@@ -299,7 +299,7 @@ import Vocabulary
         (RunMachine.Event.deadlineReached, "timed-out"), (.kill(author: "a", grace: nil), "killed"),
         (.sessionLost(grace: nil), "Rota stopped it before its end"),
     ])
-    func `is no success if what it waits for had to be ended`(
+    func `is not a success if awaited leftovers had to be terminated`(
         stop: RunMachine.Event,
         words: String
     ) {
@@ -333,7 +333,7 @@ import Vocabulary
         #expect(killed.last == "1011 killed, signal 15: killed by ann")
     }
 
-    @Test func `processes that survive KILL are given up in the end, and said to be there`() {
+    @Test func `processes that survive KILL are eventually abandoned and reported`() {
         let lines = transcript([
             (0, .granted), (0, .started), (0, killed), (10_000, .deadlineReached),
             (20_000, .deadlineReached), (20_001, .treeGone), (20_002, .ended(.exit(.signal(9)))),

@@ -39,7 +39,9 @@ struct RunManagerTests {
         try await requireEventually { world.journal.isEmpty }
     }
 
-    @Test func `output is logged line by line, streams apart, an unended line too`() async throws {
+    @Test func `output is logged by line and by stream, including an unterminated line`()
+        async throws
+    {
         let order = RunOrder.shell("echo a; echo b; printf c")
         _ = try await world.run(order)
         #expect(try await world.log(of: order) == ["out a", "out b", "out c"])
@@ -101,7 +103,9 @@ struct RunManagerTests {
         #expect(try await world.log(of: order) == ["out one", "out two"])
     }
 
-    @Test func `a missing shell or folder fails the run with a sentence in its log`() async throws {
+    @Test func `a missing shell or folder fails the run with an explanation in its log`()
+        async throws
+    {
         for (change, part) in [
             ({ (task: inout ShellTask) in task.shell = "/no/shell" }, "no program `/no/shell`"),
             ({ $0.directory = "/no/folder" }, "no folder `/no/folder`"),
@@ -128,7 +132,9 @@ struct RunManagerTests {
         #expect(processes(of: order).isEmpty)
     }
 
-    @Test func `a kill is reported when nobody is left, TERM or not`() async throws {
+    @Test func `a kill is reported when no process is left, whether or not TERM sufficed`()
+        async throws
+    {
         let order = RunOrder.shell(
             "trap '' TERM; (sleep 63; sleep 64) & echo up; while :; do sleep 0.02; done"
         )
@@ -164,7 +170,7 @@ struct RunManagerTests {
         #expect(try await world.log(of: order) == ["out once"])
     }
 
-    @Test func `what a task leaves in the background is ended after a while`() async throws {
+    @Test func `a task's background processes are terminated after a while`() async throws {
         let order = RunOrder.shell("sleep 6500 & echo done")
         let report = try await world.run(order)
         #expect(report.state == .succeeded)
@@ -220,7 +226,9 @@ struct RunManagerTests {
         #expect(try await world.run(.shell("true")).state == .returned)
     }
 
-    @Test func `what is trusted no longer has no more grace than others wait`() async throws {
+    @Test func `runs of an untrusted session get no longer grace than other nodes wait`()
+        async throws
+    {
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.02; done") { spec in
             spec.killGrace = .seconds(3_600)
         }
@@ -251,7 +259,7 @@ struct RunManagerTests {
         await world.manager.stopAll(grace: .zero)
     }
 
-    @Test func `runs that end in one turn share one look at the processes`() async throws {
+    @Test func `runs that end in one loop iteration share one process scan`() async throws {
         let count = Mutex(0)
         let snapshot: @Sendable () -> ProcessSnapshot = {
             ProcessSnapshot(reaper: getpid()) { _ in
@@ -280,7 +288,7 @@ struct RunManagerTests {
         for order in orders { #expect(try await world.report(of: order).state == .lost) }
     }
 
-    @Test func `a sink that fails costs output, not runs`() async throws {
+    @Test func `a failing sink loses output, not runs`() async throws {
         let world = try RunFixture(sink: BrokenSink())
         #expect(try await world.run(.shell("seq 1 100000; exit 4")).exit == .code(4))
         await world.manager.stopAll(grace: .zero)

@@ -25,7 +25,9 @@ final class RunOrphanTests: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test func `leftover trees of a previous life are ended and their logs closed`() async throws {
+    @Test func `leftover trees of a previous runner are terminated and their logs closed`()
+        async throws
+    {
         let first = try RunFixture(folder: folder)
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.05; done")
         await first.manager.start(order)
@@ -49,7 +51,7 @@ final class RunOrphanTests: Sendable {
         #expect(await second.manager.adoptOrphans() == 0)
     }
 
-    @Test func `a process id that was used again is left alone`() async throws {
+    @Test func `a reused process id is left alone`() async throws {
         let child = try ChildProcess.spawn(
             ChildCommand(program: "/bin/sleep", arguments: ["68"]),
             on: loop
@@ -129,7 +131,7 @@ final class RunOrphanTests: Sendable {
         #expect(world.journal.isEmpty)
     }
 
-    @Test func `one look at the marks serves all runs`() throws {
+    @Test func `one scan of the process marks serves all runs`() throws {
         let boot = "{\"boot\":\"\(ProcessTable.bootID)\"}"
         for number in 0..<50 { try note("01R\(number) \(boot)") }
         let journal = try RunJournal(dataFolder: folder)
@@ -147,7 +149,7 @@ final class RunOrphanTests: Sendable {
         #expect(Set(found.map(\.processID)) == Set(1...9) && asked == 9)
     }
 
-    @Test func `nothing is gone as long as it cannot be looked at`() throws {
+    @Test func `no process counts as gone while it cannot be inspected`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let entry = RunJournal.Entry(run: RunID("01X"), bootID: ProcessTable.bootID)
         let orphans = Orphans(runs: [entry], groups: [], journal: journal)
@@ -162,7 +164,7 @@ final class RunOrphanTests: Sendable {
         }
     }
 
-    @Test(.needsCgroups) func `cgroups of a previous life are emptied and removed`()
+    @Test(.needsCgroups) func `cgroups of a previous runner are emptied and removed`()
         async throws
     {
         let root = try CgroupRoot(named: "rota-orphans", of: folder)

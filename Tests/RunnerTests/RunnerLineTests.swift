@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite struct `The line` {
+@Suite struct `The encoded line` {
     private static let digest = String(repeating: "ab", count: 16)
     private static let order = #"""
         {"attempt":2,"body":"{\"spec\":{\"shell\":\"true\"}}","cause":"manual","detail":"ada",\#
@@ -134,7 +134,7 @@ import Vocabulary
         #expect(RunReport(odd).map { text(JSON.bytes($0.value)) } == least)
     }
 
-    @Test func `of a request of version 1 needs all that it has`() throws {
+    @Test func `of a request of version 1 requires all its fields`() throws {
         let hello = #"{"address":"h:1","newest":3,"version":1,"word":"hello"}"#
         try pin(.hello(ProtocolVersions(1...3), address: "h:1"), hello, needs: "word")
         try pin(.hold(path: "/x"), #"{"path":"/x","word":"hold"}"#, needs: "path word")
@@ -172,7 +172,7 @@ import Vocabulary
         try pin(.handOver(run), #"{"run":"R","word":"hand-over"}"#, needs: "run word")
     }
 
-    @Test func `of a request of version 2 needs little`() throws {
+    @Test func `of a request of version 2 requires few fields`() throws {
         let settled = #"{"message":"m","run":"R","succeeded":true,"word":"settled"}"#
         try pin(.settled(run, .init(succeeded: true, message: "m")), settled, needs: "word")
         try pin(.giveBack(run), #"{"run":"R","word":"give-back"}"#, needs: "word")
@@ -190,7 +190,7 @@ import Vocabulary
         #expect(RunnerRequest(line: Array(#"{"word":"ready"}"#.utf8)) == nil)
     }
 
-    @Test func `of news is as it was`() throws {
+    @Test func `of an event is unchanged`() throws {
         let hello = #"{"newest":3,"version":1,"word":"hello"}"#
         try pin(news: .hello(ProtocolVersions(1...3)), hello, needs: "word")
         try pin(news: .rule(path: "/x"), #"{"path":"/x","word":"rule"}"#, needs: "word")

@@ -9,8 +9,8 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite struct `The words between a node and its runner` {
-    @Test func `mean the same on both sides`() throws {
+@Suite struct `The messages between a node and its runner` {
+    @Test func `round-trip`() throws {
         let order = RunOrder.shell("exit 3") { spec in
             spec.timeout = .seconds(90)
             spec.retries.limit = 2
@@ -48,7 +48,7 @@ import Vocabulary
     }
 
     /// Its node and its runner each want the other to be of version 1, and know no other member.
-    @Test func `are understood by release 0.1.0, and it by us`() throws {
+    @Test func `are compatible with release 0.1.0 in both directions`() throws {
         let greeting = RunnerRequest.hello(runnerProtocolVersions, address: "h:1")
         #expect(try JSON.parse(greeting.line)["version"]?.integer == 1)
         #expect(
@@ -66,7 +66,7 @@ import Vocabulary
             (1...1, 1...3, 1), (1...3, 2...5, 3), (2...3, 1...1, nil), (4...5, 1...3, nil),
         ] as [(ClosedRange<Int64>, ClosedRange<Int64>, Int64?)]
     )
-    func `are of the newest version that both speak`(
+    func `use the newest version that both sides support`(
         _ ours: ClosedRange<Int64>,
         _ theirs: ClosedRange<Int64>,
         _ common: Int64?
@@ -75,7 +75,7 @@ import Vocabulary
         #expect(ProtocolVersions(theirs).common(with: ProtocolVersions(ours)) == common)
     }
 
-    @Test func `are refused if they are no words of ours`() {
+    @Test func `are refused if they are not of this protocol`() {
         let texts = [
             "", "{}", "[1]", #"{"word":"start"}"#, #"{"word":"start","order":{}}"#, "x",
         ]

@@ -77,7 +77,7 @@ import Vocabulary
         #expect(others["PATH"] != nil && others["PWD"] == nil && others["USER"] == "nobody")
     }
 
-    @Test func `is started ahead for the same tenant, and serves no other`() async throws {
+    @Test func `is pre-started for the same tenant, and serves no other`() async throws {
         let world = try RunFixture()
         let spare = try await spare(in: world)
         let foreign = RunOrder.order(.sql(task(Self.endless)), tenant: "bank")
@@ -94,7 +94,7 @@ import Vocabulary
         await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
     }
 
-    @Test func `that was started ahead is not used once the rule has changed`() async throws {
+    @Test func `that was pre-started is not used once the rule has changed`() async throws {
         let folder = try TestFolder()
         var host = RunnerHost()
         host.rulePath = try folder.write("", to: "rule")
@@ -110,19 +110,19 @@ import Vocabulary
         #expect(try await world.report(of: order).state == .killed)
     }
 
-    @Test func `that was started ahead is not left behind by a test`() async throws {
+    @Test func `that was pre-started is not left behind by a test`() async throws {
         let spare = try await spare(in: RunFixture())
         await eventually("it is reaped") { ProcessTable.entry(of: spare) == nil }
     }
 
-    @Test func `that was started ahead and has died is replaced`() async throws {
+    @Test func `that was pre-started and has died is replaced`() async throws {
         let world = try RunFixture()
         kill(try await spare(in: world), SIGKILL)
         try await requireEventually { world.manager.spareIDs.isEmpty }
         #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
 
-    @Test func `takes a request, and gives rows, beyond what its socket holds`() async throws {
+    @Test func `handles requests and rows larger than its socket buffer`() async throws {
         let world = try RunFixture()
         var many = task(
             Self.counting + " WHERE i < 900) SELECT length(?), hex(zeroblob(500)) FROM n"
@@ -138,7 +138,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["{{secret.KEY}}", "{{json.secret.KEY}}"])
-    func `answers no secret that it is given, to a log or to a message`(form: String) async throws {
+    func `leaks no secret that it is given to a log or a message`(form: String) async throws {
         let world = try RunFixture()
         var query = task("SELECT ? AS given, 'hunter2' AS other")
         query.parameters = [form]

@@ -81,7 +81,7 @@ import Vocabulary
         #expect(log == ["out i", "out 1", "out 2", "note 5000 rows, of which 4998 are not shown"])
     }
 
-    @Test(arguments: kinds) func `what is filled in is a value, never SQL`(
+    @Test(arguments: kinds) func `template values are bound as parameters, never as SQL`(
         kind: Kind
     ) async throws {
         let database = try TestDatabase(kind)
@@ -194,7 +194,7 @@ import Vocabulary
         return try await world.log(of: order).dropFirst().first
     }
 
-    @Test func `a database that cannot be reached fails the run with its words`() async throws {
+    @Test func `an unreachable database fails the run with the driver's error`() async throws {
         let world = try RunFixture()
         let nobody = SQLTask(
             connection: "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=1;Uid=a;Database=b",
@@ -210,7 +210,7 @@ import Vocabulary
         #expect(reason.contains("{{secret.NONE}} has no value"))
     }
 
-    @Test func `a driver that lets nobody go is given up at KILL`() async throws {
+    @Test func `a driver that hangs is abandoned at KILL`() async throws {
         let world = try RunFixture()
         // A server that takes the connection and never says a word.
         let silent = try SilentServer()
@@ -317,7 +317,7 @@ extension SQLTaskTests {
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
     }
 
-    @Test func `with once, of many attempts at a time one takes effect`() async throws {
+    @Test func `with once, only one of many concurrent attempts takes effect`() async throws {
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         try await prepare(database, world)
@@ -330,7 +330,8 @@ extension SQLTaskTests {
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
     }
 
-    @Test func `with once, who may not make the table is told what to have made`() async throws {
+    @Test func `with once, a user who cannot create the table is told what to create`() async throws
+    {
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         try await prepare(database, world)

@@ -69,7 +69,7 @@ import Vocabulary
         #expect(refusal(path) == "secret DB: \(path) is UTF-16; save it as UTF-8")
     }
 
-    @Test func `what is not below the folder is refused, however it is reached`() throws {
+    @Test func `a file outside the folder is refused, however it is reached`() throws {
         let outside = try write("no", to: other + "/o")
         #expect(refusal(outside).contains("is not below \(folder)"))
         let link = folder + "/out"
@@ -83,7 +83,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is written elsewhere is not even opened`() throws {
+    @Test func `a path outside the folder is not even opened`() throws {
         // Opened for reading, this would have had its first byte taken.
         let pipe = other + "/pipe"
         try #require(unsafe mkfifo(pipe, 0o600) == 0)
@@ -97,7 +97,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is wrong with a file is said, and never what is in it`() throws {
+    @Test func `an error describes the file's problem, never its contents`() throws {
         let open = try write("s3cret", to: folder + "/open", mode: 0o644)
         #expect(refusal(open).contains("has the mode 0644"))
         #expect(refusal(folder + "/deep").contains("is not a file"))
@@ -111,7 +111,7 @@ import Vocabulary
         #expect(refusal(folder + "/pipe").contains("is not a file"))
     }
 
-    @Test func `a reference names a file by an absolute path without ways up`() {
+    @Test func `a reference must be an absolute path without parent components`() {
         #expect(SecretReference(text: "file:/etc/rota/secrets/db") == .file("/etc/rota/secrets/db"))
         for text in ["", "/etc/x", "file:x", "file:/a/../b", "file:/a//b", "file:/a/.", "env:X"] {
             #expect(SecretReference(text: text) == nil, "\(text)")
@@ -137,7 +137,8 @@ import Vocabulary
         )
     }
 
-    @Test(.tags(.integration)) func `a secret is not told by the reason of a run or its notes`()
+    @Test(.tags(.integration))
+    func `a secret does not leak through the reason of a run or its notes`()
         async throws
     {
         // What is not there is named by what is said of it.
@@ -155,7 +156,7 @@ import Vocabulary
         }
     }
 
-    @Test(.tags(.integration)) func `a secret is not told in base64`() async throws {
+    @Test(.tags(.integration)) func `a secret does not leak in base64`() async throws {
         let command = #"for user in a ab abc; do printf %s "$user:$KEY" | base64; done"#
         let (world, order) = try fixture(
             ["KEY": "zebra-crossing"],
@@ -166,7 +167,7 @@ import Vocabulary
         #expect(printed == ["out YTp***w==", "out YWI6***c=", "out YWJjOn***"])
     }
 
-    @Test(.tags(.integration)) func `a run whose templates come to too much is not started`()
+    @Test(.tags(.integration)) func `a run whose templates expand beyond the limit is not started`()
         async throws
     {
         var once = HTTPTask(url: "http://127.0.0.1:9/")
@@ -185,7 +186,9 @@ import Vocabulary
         }
     }
 
-    @Test(.tags(.integration)) func `a secret is also masked as JSON has it`() async throws {
+    @Test(.tags(.integration)) func `a secret is also masked in its JSON-escaped form`()
+        async throws
+    {
         var shell = ShellTask(command: #"printf '%s\n' 'zebra\"crossing'"#)
         shell.environment["NOTE"] = "{{json.parameters.note}}"
         let (world, plain) = try fixture(["KEY": #"zebra"crossing"#], .shell(shell))

@@ -39,7 +39,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["breaksHandshake", "backsOut"])
-    func `goes in clear where the offer is not kept, unless TLS is demanded`(
+    func `is sent unencrypted if the offered TLS fails, unless TLS is required`(
         word: String
     ) async throws {
         let encryptionMode = try #require(MailServer.EncryptionMode(rawValue: word))
@@ -48,7 +48,7 @@ import Vocabulary
         #expect(try await send(at: encryptionMode, with: ["starttls": true]).outcome == .later)
     }
 
-    @Test func `is not repeated in clear once it is put off, or may have arrived`() async throws {
+    @Test func `is not resent unencrypted once it is deferred, or may have arrived`() async throws {
         #expect(
             try await send(to: "451@x.example", at: .offers) == Attempt(.later, "451 encrypted")
         )
@@ -71,7 +71,7 @@ import Vocabulary
         #expect(own == Attempt(.sent, Self.envelope + " encrypted"))
     }
 
-    @Test func `with authorities of its own never goes in clear`() async throws {
+    @Test func `with its own certificate authorities is never sent unencrypted`() async throws {
         let file = Value.string(authority.file("ca.pem"))
         let attempt = try await send(at: .offersNone, with: ["authorities": file])
         #expect(attempt.outcome == .later && attempt.response.contains("offers no STARTTLS"))

@@ -112,7 +112,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["url", "secret"])
-    func `a file that cannot be had is called by its field`(field: String) async throws {
+    func `an unreadable file is identified by its field`(field: String) async throws {
         let spec: Value = ["type": "webhook", "url": .string("http://127.0.0.1:\(server.port)")]
         let attempt = try await test(spec.with([field: .string("file:\(folder)/missing")]))
         #expect(attempt.response.hasPrefix("the channel's \(field): "), "\(attempt.response)")

@@ -58,10 +58,10 @@ private final class Provider: Sendable {
     deinit { server.stop() }
 }
 
-@Suite(.tags(.integration)) struct `One try of a sender` {
+@Suite(.tags(.integration)) struct `One attempt of a sender` {
     private static let moved: Value = ["ok": false, "parameters": ["migrate_to_chat_id": -1_007]]
 
-    @Test func `follows a group of Telegram to its new id, and tells that`() async throws {
+    @Test func `follows a Telegram group to its new id, and reports that`() async throws {
         let bot = try Provider { $0["chat_id"] == "-7" ? (400, Self.moved) : (200, ["ok": true]) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
         let attempt = try await MessageDelivery(to: "-7", by: spec).tried()
@@ -93,7 +93,7 @@ private final class Provider: Sendable {
         #expect(Set(pager.bodies.map { $0.text("dedup_key") }) == [delivery.message.id])
     }
 
-    @Test func `tells every replica, and does not wait out one that hangs`() async throws {
+    @Test func `sends to every replica, and does not wait for one that hangs`() async throws {
         let failing = try Provider { _ in (503, [:]) }
         let taking = try Provider()
         let hanging = try SilentServer()
@@ -117,8 +117,7 @@ private final class Provider: Sendable {
         #expect(try await delivery.tried().outcome == .sent)
     }
 
-    @Test func `blames the host for its rule about addresses, and for what it lacks`() async throws
-    {
+    @Test func `blames the host for its address rule, and for what it lacks`() async throws {
         let hook = try Provider()
         let spec: Value = ["type": "webhook", "url": hook.url]
         let folder = try TestFolder()
@@ -134,7 +133,7 @@ private final class Provider: Sendable {
         #expect(attempts.map(\.outcome) == [.refused, .later, .later, .refused])
     }
 
-    @Test func `blames the host for a way that it does not find`() {
+    @Test func `blames the host for a missing route`() {
         let problems: [HTTPClientError.Kind] = [
             .cannotResolve(host: "a"), .noRoute(""), .connectTimedOut(after: .seconds(10)),
         ]
@@ -142,7 +141,7 @@ private final class Provider: Sendable {
         #expect(!Attempt(.timedOut(after: .seconds(20)), "").isHostFailure)
     }
 
-    @Test func `does not blame it for an answer, or for a door that is shut`() async throws {
+    @Test func `does not blame the host for a response or a refused connection`() async throws {
         let hook = try Provider { _ in (503, [:]) }
         let answered = try await MessageDelivery(by: ["type": "webhook", "url": hook.url]).tried()
         #expect(answered == Attempt(.later, "503 {}"))

@@ -22,7 +22,7 @@ struct ShellTaskTests {
         return .order(.shell(task))
     }
 
-    @Test func `a program gets its arguments as they are, no shell between`() async throws {
+    @Test func `a program gets its arguments verbatim, without a shell`() async throws {
         let world = try RunFixture()
         let words = ["/usr/bin/printf", "%s\\n", "a b", "$HOME", "`id`", "", "*"]
         let order = RunOrder.order(.shell(ShellTask(program: words)))
@@ -54,7 +54,7 @@ struct ShellTaskTests {
         #expect(size.reason.hasPrefix("it reached its file size limit of 4KB"))
     }
 
-    @Test func `mask and niceness are the task's own`() async throws {
+    @Test func `the task gets its own umask and niceness`() async throws {
         let world = try RunFixture()
         let order = order("umask; nice") {
             $0.umask = 0o077
@@ -76,7 +76,7 @@ struct ShellTaskTests {
         #expect(log == ["out nobody", "out nobody nobody \(home)", "out /"])
     }
 
-    @Test func `a task in its home folder finds itself there`() async throws {
+    @Test func `a task can use its home folder as working directory`() async throws {
         let world = try RunFixture()
         let order = order("pwd -P") { $0.directory = ShellTask.home }
         #expect(try await world.run(order).state == .succeeded)
@@ -117,7 +117,7 @@ struct ShellTaskTests {
         #expect(try await world.log(of: order) == ["out up", "out late"])
     }
 
-    @Test func `what the host does not allow fails before anything starts, with its words`()
+    @Test func `what the host rule forbids fails before anything starts, with its message`()
         async throws
     {
         let world = try RunFixture()
@@ -135,7 +135,7 @@ struct ShellTaskTests {
     }
 
     @Test(arguments: ["/bin/sh", "/usr/bin/env sh"])
-    func `a script that the rule refuses is told of its first line`(words: String) async throws {
+    func `the refusal of a script mentions its shebang line`(words: String) async throws {
         var rule = HostRule()
         rule.programs = ["/opt/jobs/"]
         let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
@@ -147,7 +147,7 @@ struct ShellTaskTests {
         #expect(refused.reason.hasSuffix(end))
     }
 
-    @Test func `a rule that changed counts from the next run on`() async throws {
+    @Test func `a changed rule applies from the next run`() async throws {
         let path = NSTemporaryDirectory() + "rota-rule-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }
         var host = RunnerHost()

@@ -37,7 +37,7 @@ import Vocabulary
         return orders
     }
 
-    @Test func `is taken whole, with its results and without its secrets`() {
+    @Test func `is stored whole, with its results and without its secrets`() {
         let log = young(printing: "::set a=1\nopen sesame")
         #expect(log.next(at: now) == nil)
         #expect(log.takeWhole(of: run) == nil)
@@ -73,14 +73,14 @@ import Vocabulary
         }
     }
 
-    @Test func `is opened at once when it is short no more`() {
+    @Test func `is opened as soon as it is no longer short`() {
         let log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
         #expect(log.next(at: now) != nil)
         log.finish(at: now, .epoch)
         #expect(log.takeWhole(of: run) == nil)
     }
 
-    @Test func `has lost nothing if only the answer was lost`() {
+    @Test func `has lost nothing if only the response was lost`() {
         let log = young(printing: "a\n")
         log.finish(at: now, .epoch)
         _ = log.takeWhole(of: run)
@@ -100,7 +100,7 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `holds its report back, but not from a new node`(isGreeted: Bool) async throws {
+    func `delays its report, except for a new node`(isGreeted: Bool) async throws {
         let world = try RunFixture()
         func begin(_ manager: isolated RunManager) -> RunOrder {
             let order = refuse(1, in: manager)[0]
@@ -132,7 +132,7 @@ import Vocabulary
         #expect(try await world.log(of: order) == ["out a"] && sink.batchSizes == [])
     }
 
-    @Test func `shares its commit with those that end beside it`() async throws {
+    @Test func `shares its commit with runs that end at the same time`() async throws {
         let sink = FlakySink()
         let world = try RunFixture(sink: sink)
         for order in await refuse(300, in: world.manager) { _ = try await world.log(of: order) }
@@ -140,7 +140,8 @@ import Vocabulary
     }
 
     @Test(arguments: [FlakySink.Availability.away, .mute])
-    func `comes once when the sink is back`(availability: FlakySink.Availability) async throws {
+    func `is stored once when the sink recovers`(availability: FlakySink.Availability) async throws
+    {
         let sink = FlakySink(availability)
         let world = try RunFixture(sink: sink)
         let order = await refuse(1, in: world.manager)[0]

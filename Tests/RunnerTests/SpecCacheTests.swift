@@ -5,8 +5,8 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite struct `Remembered specs` {
-    @Test func `are never taken for others, however alike`() throws {
+@Suite struct `Cached specs` {
+    @Test func `are never confused with similar ones`() throws {
         let writer = SpecCache()
         let reader = SpecCache()
         // The first two are equal as strings, and name different files.

@@ -43,7 +43,7 @@ struct StuckRunTests {
         #expect(processes(of: order).isEmpty)
     }
 
-    @Test func `a run whose process was waited for by somebody else`() async throws {
+    @Test func `a run whose process was reaped by another waiter`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("echo $$; exec sleep 84")
         await world.manager.start(order)
@@ -66,7 +66,7 @@ struct StuckRunTests {
         )
     }
 
-    @Test func `a stopped process that hears no kill`() async throws {
+    @Test func `a stopped process that does not react to a kill`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("echo $$; kill -STOP $$; sleep 85") {
             $0.killGrace = .seconds(60)
@@ -131,7 +131,7 @@ struct StuckRunTests {
         }
     }
 
-    @Test func `a kill that hits whoever got the number of a dead process`() async throws {
+    @Test func `a kill that hits a process with a reused id`() async throws {
         let loop = EventLoop(name: "numbers")
         defer { loop.stop() }
         let watch = ExitWatch()

@@ -19,7 +19,7 @@ import Workers
         return ([.granted, .started] + events).flatMap { machine.handle($0, at: now) }.last
     }
 
-    @Test func `that falls silent after a kill is not reported like one that has obeyed`() {
+    @Test func `that is silent after a kill is not reported as having stopped`() {
         let kill = RunMachine.Event.kill(author: "li", grace: nil)
         #expect(
             end(after: [kill, .ended(.cancelled(.relaying("given up")))])
@@ -64,7 +64,7 @@ import Workers
         #expect(actions.last == .finish(.failed, nil, RunEnding(.relaying("no such month"))))
     }
 
-    @Test func `that has done its work is not lost with its node, but a kill stands`() {
+    @Test func `that has done its work is not lost with its node, but a kill still counts`() {
         let done = RunMachine.Event.ended(.reported(.succeeded, nil))
         #expect(
             end(after: [.sessionLost(grace: nil), done]) == .finish(.succeeded, nil, .unexplained)
@@ -75,7 +75,7 @@ import Workers
         )
     }
 
-    @Test func `is killed without a doubt when its worker says that it has stopped`() async throws {
+    @Test func `is confirmed as killed when its worker reports that it has stopped`() async throws {
         let fixture = try RunFixture()
         let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))
         await fixture.manager.start(order)
@@ -112,7 +112,7 @@ import Workers
             (.sql(SQLTask(connection: "DSN=shop", statement: "SELECT 1")), "its server"),
         ] as [(TaskSpec, String)]
     )
-    func `says in reason and log that work elsewhere may go on`(
+    func `says in reason and log that remote work may continue`(
         task: TaskSpec,
         who: String
     ) async throws {
@@ -128,7 +128,7 @@ import Workers
     }
 
     @Test(.tags(.integration))
-    func `says in reason and log that its processes were given up on`() async throws {
+    func `says in reason and log that its processes were abandoned`() async throws {
         let first = try RunFixture()
         let order = RunOrder.shell("echo up; exec sleep 50")
         await first.manager.start(order)
@@ -153,7 +153,7 @@ import Workers
 }
 
 @Suite struct `A run whose processes survive KILL` {
-    @Test func `is reported in the words by which a master knows it`() throws {
+    @Test func `is reported with the text that a master recognises`() throws {
         var machine = RunMachine(RunMachine.Rules())
         let start = MonotonicInstant(sinceBoot: .zero)
         for event in [.granted, .started, RunMachine.Event.kill(author: "li", grace: .zero)] {

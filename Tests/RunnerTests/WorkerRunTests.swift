@@ -63,7 +63,7 @@ import Workers
         #expect(try await fixture.sink.facts(of: run).build == 417)
     }
 
-    @Test func `is not offered with a payload that filling makes too large`() {
+    @Test func `is not offered if its expanded payload is too large`() {
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(String(repeating: "{{parameters.a}}", count: 300))
         var large = RunOrder.order(.worker(task))
@@ -97,7 +97,9 @@ import Workers
         #expect(order.offer?["payload"] == .string(text) && !order.spec.hasNewerNames)
     }
 
-    @Test func `goes back if nobody has started it, and cannot be started then`() async throws {
+    @Test func `is given back if no worker has started it, and cannot be started then`()
+        async throws
+    {
         await fixture.manager.giveBack(order.grant.run)
         #expect(try await fixture.report(of: order).state == .returned)
         #expect(try await sendReport("started") == ["go": false])
@@ -146,7 +148,7 @@ import Workers
     }
 
     @Test(arguments: ["::set rows=12\n", "::se"])
-    func `is no success without the results that have died with its runner`(
+    func `is not a success if its results were lost with its runner`(
         _ text: String
     ) async throws {
         _ = try await sendReport("started", text)
@@ -156,7 +158,7 @@ import Workers
     }
 
     @Test(arguments: [true, false])
-    func `that is killed is no success after its runner's death`(isBefore: Bool) async throws {
+    func `that is killed is not a success after its runner's death`(isBefore: Bool) async throws {
         _ = try await sendReport("started")
         if isBefore { await fixture.manager.kill(order.kill(grace: .seconds(60))) }
         _ = try await sendReport("running")
@@ -173,7 +175,7 @@ import Workers
         #expect(next.reports.isEmpty)
     }
 
-    @Test func `is given up by a node that stops only when its lease has ended`() async throws {
+    @Test func `is abandoned by a stopping node only when its lease has ended`() async throws {
         let (order, trust) = try await withGrowingTimeout(from: .seconds(2)) {
             term -> (RunOrder, SessionTrust)? in
             let order = RunOrder.order(self.order.spec.task) { $0.killGrace = .zero }

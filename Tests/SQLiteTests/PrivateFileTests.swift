@@ -26,7 +26,7 @@ import Testing
         #expect(modes == [0o600, 0o600, 0o600])
     }
 
-    @Test func `a database that others could read is taken from them`() throws {
+    @Test func `a database that others could read is made private`() throws {
         let connection = try Connection(path: path)
         try connection.execute("PRAGMA journal_mode=WAL; CREATE TABLE t(a)")
         for name in [path, path + "-wal", path + "-shm"] {

@@ -41,7 +41,7 @@ import Vocabulary
         Transcript.entry(uid) { $0.spec.rules.calendar = CalendarUse(except: names) }
     }
 
-    @Test func `is claimed with the digests of its calendars, in either order of arrival`() {
+    @Test func `is claimed with its calendars' digests, whichever arrives first`() {
         for isCalendarFirst in [true, false] {
             var node = Transcript.node()
             let events: [SchedulerEvent] = [
@@ -73,7 +73,7 @@ import Vocabulary
         #expect(node.at(20, .deadlineReached) == "")
     }
 
-    @Test func `stops and starts again with its calendar, and what was due before keeps so`() {
+    @Test func `stops and resumes with its calendar, and earlier due times stay due`() {
         var node = Transcript.node()
         _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
         _ = node.at(1, .put([entry(except: "c")]))
@@ -108,7 +108,7 @@ import Vocabulary
         #expect(node.at(10.3, won: "c2") == "settle 9")
     }
 
-    @Test func `an answer that the calendar has overtaken is no reason to wait`() {
+    @Test func `does not wait after a response that predates the calendar's change`() {
         var node = Transcript.node()
         _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
         _ = node.at(1, .put([entry(except: "c")]))
@@ -128,7 +128,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
     }
 
-    @Test func `takes the restored state of a calendar whose history went back`() {
+    @Test func `adopts the restored state of a calendar after a rollback`() {
         var node = Transcript.node()
         _ = node.at(1, .loadCalendars([calendar(isIn: true, revision: 7)]))
         _ = node.at(1, .put([entry(except: "c")]))
@@ -143,7 +143,7 @@ import Vocabulary
         #expect(node.at(10.01, .loadCalendars([restored])) == "wake 11.010")
     }
 
-    @Test func `a calendar's change reads the schedules of its jobs anew, and no others`() {
+    @Test func `a calendar change recompiles the schedules of its own jobs only`() {
         var table = CalendarTable()
         _ = table.put(calendar("c", isIn: false, revision: 1))
         for plan in 0..<10 {
@@ -161,7 +161,7 @@ import Vocabulary
         #expect(table.plans(using: name) == [0])
     }
 
-    @Test func `schedules share the days of their calendars, and let them go with the last`() {
+    @Test func `schedules share calendar days, which are freed with the last schedule`() {
         var node = Transcript.node()
         _ = node.at(1, .calendars([calendar("c", isIn: false, revision: 3)]))
         _ = node.at(1, .calendars([calendar("d", isIn: false, revision: 4)]))
@@ -181,7 +181,7 @@ import Vocabulary
         #expect(node.machine.status.schedules == 0)
     }
 
-    @Test func `a past schedule whose calendar is gone holds nothing up`() {
+    @Test func `a past schedule whose calendar was deleted blocks nothing`() {
         var node = Transcript.node()
         let past = entry(except: "gone").job.spec.rules
         let job = Transcript.entry(created: -50) {

@@ -13,7 +13,7 @@ import Vocabulary
 
     private func time(_ seconds: Double) -> Instant { Transcript.instant(seconds) }
 
-    @Test func `goes at its rate, a second's worth at once`() {
+    @Test func `follows the catch-up rate, in bursts of one second's runs`() {
         var node = Transcript.node(slots: 100, settings: settings(rate: 4))
         let all = Transcript.entry { $0.spec.misfire = .all(limit: 100) }
         _ = node.at(1, .put([all]))
@@ -30,7 +30,7 @@ import Vocabulary
         #expect(node.plan("c3")?.items.count == 1 && last.contains("start job 60"), "\(last)")
     }
 
-    @Test func `comes after what is on time`() {
+    @Test func `yields to runs that are on time`() {
         var node = Transcript.node(slots: 100, settings: settings(rate: 1))
         let all = Transcript.entry("a-late") { $0.spec.misfire = .all(limit: 100) }
         let latest = Transcript.entry("b-late") { $0.spec.misfire = .latest }
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(line.hasPrefix("claim c1: job 1→80 -1..80×8 misfire"), "\(line)")
     }
 
-    @Test func `is left to whoever is at it, as long as it gets on`() {
+    @Test func `is left to the node that began it, while that node makes progress`() {
         var second = Transcript.node(1, of: 2)
         let uid = UID("job")
         _ = second.at(1, .put([Transcript.entry(created: -500)]))
@@ -66,7 +66,7 @@ import Vocabulary
         #expect(second.at(1.91, .cursors([uid: time(-350)])).hasPrefix("claim c1: job -350"))
     }
 
-    @Test func `of several runs is left to the first, until it is gone or passes`() {
+    @Test func `of several runs is left to the first-ranked node until it dies or passes`() {
         let uid = UID("job")
         let names = (0..<2).map { NodeName("node-\($0)") }
         let ranked = VirtualShard(of: uid).ranked(names)
@@ -91,7 +91,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(pausedSince: -400.0, isPatient: false), (-390, true)])
-    func `of a pause is no reason to wait for the first`(since: Double, isPatient: Bool) {
+    func `of a pause does not wait for the first-ranked node`(since: Double, isPatient: Bool) {
         var second = Transcript.node(1, of: 2)
         let all = Transcript.entry(created: -500) { job in
             job.spec.misfire = .all(limit: 3)
@@ -102,7 +102,7 @@ import Vocabulary
         #expect(line.hasPrefix(isPatient ? "wake 61.010" : "wake 1."), "\(line)")
     }
 
-    @Test func `a clock that is set forward is like a sleep, and back again repeats nothing`() {
+    @Test func `treats a forward clock jump as a suspend, and repeats nothing on a jump back`() {
         var node = Transcript.node()
         _ = node.at(1, .put([Transcript.entry()]))
         _ = node.at(10, .deadlineReached)
@@ -147,7 +147,7 @@ import Vocabulary
     ]
 
     @Test(arguments: [1, 3])
-    func `gives every instant of a day that was slept through its verdict`(_ nodes: Int) {
+    func `gives a verdict to every scheduled time of a day-long suspend`(_ nodes: Int) {
         var fleet = Fleet(nodes: nodes, seed: 11)
         for (number, sleeper) in Self.suspendCases.enumerated() {
             fleet.edit(UID("hourly-\(number)"), period: 3_600, isPaused: false) {

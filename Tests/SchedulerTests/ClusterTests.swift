@@ -14,7 +14,7 @@ import Vocabulary
         return Job(spec: spec)
     }
 
-    @Test func `in health starts everything once, in time, with about one write a run`()
+    @Test func `without faults starts each run once, on time, with about one write`()
         async throws
     {
         let cluster = try await Simulation(nodes: 5, seed: 1)
@@ -29,7 +29,7 @@ import Vocabulary
         #expect(Double(cluster.claims) <= 1.2 * Double(cluster.starts.count))
     }
 
-    @Test func `covers a dead first within a second`() async throws {
+    @Test func `takes over from a dead first-ranked node within a second`() async throws {
         let cluster = try await Simulation(nodes: 3, seed: 2)
         for number in 0..<12 { try await cluster.put(job("* * * * * *"), named: "job-\(number)") }
         try await cluster.run(through: 10_000)
@@ -42,7 +42,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `never starts anything twice nor forgets an instant, whatever fails`() async throws {
+    func `never starts a run twice or loses a scheduled time under faults`() async throws {
         for seed in UInt64(0)..<15 {
             let cluster = try await runWithFaults(seed: seed)
             let doubles = cluster.starts.filter { $0.value > 1 }
@@ -51,7 +51,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is the same run under the same seed`() async throws {
+    @Test func `is deterministic for a given seed`() async throws {
         let (one, other) = (try await runWithFaults(seed: 7), try await runWithFaults(seed: 7))
         #expect(one.trace == other.trace)
         #expect(one.starts == other.starts)

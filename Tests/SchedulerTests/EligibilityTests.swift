@@ -30,7 +30,7 @@ import Vocabulary
 
     private let zoned: (inout JobSpec) -> Void = { $0.timeZone = "Asia/Tokyo" }
 
-    @Test func `keeps out who lacks the job's time zone, even if that is everybody`() {
+    @Test func `excludes nodes that lack the job's time zone, even if none is left`() {
         let one = members { $0[1].missingZones = ["Asia/Tokyo", "GB"] }
         let lack = "has no time zone Asia/Tokyo: install tzdata, and tzdata-legacy for old names"
         #expect(lines(one, spec(zoned)) == ["a: in", "b: \(lack)", "c: in", "d: in"])
@@ -43,7 +43,7 @@ import Vocabulary
         #expect(found == ["a", "b", "c", "d"].map { "\($0): \(old)" })
     }
 
-    @Test func `keeps out who serves other tenants, even if that is everybody`() {
+    @Test func `excludes nodes that serve other tenants, even if none is left`() {
         let some = members {
             $0[0].tags[ServedTenants.tag] = "default,shop"
             $0[1].tags[ServedTenants.tag] = "default/eu,shop"
@@ -53,7 +53,7 @@ import Vocabulary
         #expect(lines([some[1]], spec()) == [other])
     }
 
-    @Test func `keeps out whom the job does not admit, and who is draining`() {
+    @Test func `excludes draining nodes and nodes that the job does not allow`() {
         let found = lines(
             members {
                 $0[0].tags = ["disk": "ssd"]
@@ -74,7 +74,7 @@ import Vocabulary
         )
     }
 
-    @Test func `keeps out whose clock is off and whose list is old, while others are left`() {
+    @Test func `excludes nodes with clock skew or a stale list, while others remain`() {
         let doubtful = members {
             $0[0].isClockSkewed = true
             $0[0].clockOffset = .milliseconds(-2_100)
@@ -95,13 +95,13 @@ import Vocabulary
         #expect(lines(doubtful, either)[1] == "b: in")
     }
 
-    @Test func `keeps out whose runner is silent, also if nobody is left`() {
+    @Test func `excludes nodes with an unresponsive runner, even if none is left`() {
         let silent = members { $0[0].isRunnerUnresponsive = true }
         let only = spec { $0.selector.nodes = [names[0]] }
         #expect(lines(silent, only).first == "a: its runner is not responding")
     }
 
-    @Test func `takes one release of time zone data for jobs with a zone, and never two`() {
+    @Test func `uses a single release of time zone data for jobs with a zone`() {
         let mixed = members { $0[0].zoneData = "2026b" }
         #expect(lines(mixed, spec(zoned))[0] == "a: has tzdata 2026b, but the cluster uses 2026a")
         #expect(lines(mixed, spec())[0] == "a: in")
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(lines(halves, spec(zoned)).prefix(2) == ["a: in", "b: in"])
     }
 
-    @Test func `a job that names its node falls to nobody else`() {
+    @Test func `a job that names its node goes to no other node`() {
         let pinned = spec { $0.route = .node(names[2]) }
         let away = members { $0.remove(at: 2) }
         #expect(lines(members(), pinned)[2] == "c: in")
@@ -145,7 +145,7 @@ import Vocabulary
         #expect(lines(doubtful, pinned)[2] == "c: in")
     }
 
-    @Test func `each route has its order, the same from the same facts`() {
+    @Test func `each route ranks the nodes deterministically`() {
         let plain = shard.ranked(names)
         func order(_ members: [Candidate], _ question: RouteContext) -> [NodeName] {
             shard.ranked(members, under: question)
@@ -177,7 +177,7 @@ import Vocabulary
         #expect(least == [plain[1], plain[2], plain[3], plain[0]])
     }
 
-    @Test func `instants that lie evenly are counted one by one`() throws {
+    @Test func `evenly spaced scheduled times are numbered consecutively`() throws {
         let zones = ZoneCatalog(load: { _ in nil })
         let schedule = try Schedule(parsing: "*/7 * * * *", in: zones)
         let minutely = Timeline(

@@ -4,7 +4,7 @@ import Vocabulary
 
 @testable import Scheduler
 
-@Suite struct `The queue of fires` {
+@Suite struct `The queue of due times` {
     /// What the queue is compared with, and the queue itself.
     private struct Pair {
         static let slots = 40
@@ -57,7 +57,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `is what a sorted list would be`() {
+    func `behaves like a sorted list`() {
         for seed in UInt64(0)..<300 {
             var random = SeededGenerator(seed: seed)
             var pair = Pair()
@@ -85,7 +85,7 @@ import Vocabulary
         }
     }
 
-    @Test func `says when its first list begins, to the millisecond, before it is opened`() {
+    @Test func `reports its earliest time to the millisecond before opening the first list`() {
         var pair = Pair()
         pair.set(3, at: Instant(unixMilliseconds: 5_400), isFiled: true)
         #expect(pair.queue.first(pair.jobs)?.at == Instant(unixMilliseconds: 5_400))
@@ -96,7 +96,7 @@ import Vocabulary
         #expect(pair.queue.first(pair.jobs) == nil)
     }
 
-    @Test func `files where a list was that has become another's`() {
+    @Test func `inserts correctly after a list was reused for another time`() {
         var pair = Pair()
         var spot = pair.queue.bucketRef(at: Instant(unixMilliseconds: 5_250))
         for slot in [3, 7] { pair.file(slot, in: &spot) }
@@ -111,7 +111,7 @@ import Vocabulary
 
     /// The first second of 1970 is like all others.
     @Test(arguments: [Int64(5_250), 250])
-    func `files anew where a list was that is there no more`(milliseconds: Int64) {
+    func `inserts correctly after a list was removed`(milliseconds: Int64) {
         var pair = Pair()
         let instant = Instant(unixMilliseconds: milliseconds)
         var spot = pair.queue.bucketRef(at: instant)
@@ -123,7 +123,7 @@ import Vocabulary
         #expect(pair.queue.first(pair.jobs) == nil)
     }
 
-    @Test func `keeps nothing of what was taken out`() {
+    @Test func `retains nothing of removed entries`() {
         var pair = Pair()
         for round in Int64(0)..<20_000 {
             pair.set(Int(round) % 40, at: Instant(unixSeconds: round), isFiled: round % 2 == 0)

@@ -13,7 +13,7 @@ import Vocabulary
         return fleet
     }
 
-    @Test func `in health writes once a run, starts at once and reads nothing`() {
+    @Test func `without faults writes once per run, starts at once and reads nothing`() {
         var fleet = fleet(6, seed: 1, jobs: (0..<40).map { [1, 2, 5, 10][$0 % 4] })
         fleet.run(until: 5_000)
         let (wins, losses, reads) = (fleet.store.wins, fleet.store.losses, fleet.reads)
@@ -42,7 +42,7 @@ import Vocabulary
         #expect(fleet.wakes == 3 * 60)
     }
 
-    @Test func `covers a dead first within a second, though everybody thinks it alive`() {
+    @Test func `takes over within a second from a dead node that is believed alive`() {
         for seed in UInt64(0)..<20 {
             var fleet = fleet(4, seed: seed, jobs: Array(repeating: 1, count: 24))
             fleet.run(until: 4_990)
@@ -56,7 +56,7 @@ import Vocabulary
         }
     }
 
-    @Test func `loses nothing when a dead node's note lied`() {
+    @Test func `loses nothing when a dead node's announcement was wrong`() {
         var fleet = fleet(3, seed: 4, jobs: [1])
         fleet.edit(UID("rare"), period: 3_600, isPaused: false) { _ in }
         fleet.run(until: 2_000)
@@ -93,7 +93,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `starts nothing twice and decides everything once, whatever fails`() {
+    func `starts nothing twice and decides each scheduled time once under faults`() {
         for seed in UInt64(0)..<200 {
             let fleet = runWithFaults(seed)
             let doubles = fleet.starts.filter { $0.value != 1 }
@@ -107,7 +107,7 @@ import Vocabulary
         }
     }
 
-    @Test func `goes the same way under the same seed`() {
+    @Test func `is deterministic for a given seed`() {
         for seed in UInt64(3)..<6 {
             let (one, other) = (runWithFaults(seed), runWithFaults(seed))
             #expect(one.trace == other.trace)

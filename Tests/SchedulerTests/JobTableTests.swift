@@ -12,7 +12,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `is what a dictionary would be`() {
+    func `behaves like a dictionary`() {
         for seed in UInt64(0)..<10 {
             var random = SeededGenerator(seed: seed)
             var table = JobTable()
@@ -89,7 +89,7 @@ import Vocabulary
         return state
     }
 
-    @Test func `takes less than 48 bytes a job at any size, all that is reserved counted`() throws {
+    @Test func `uses under 48 bytes per job at any size, including reserved capacity`() throws {
         #expect(MemoryLayout<JobRecord>.stride == 40)
         var table = JobTable()
         var worst = 0.0
@@ -105,7 +105,7 @@ import Vocabulary
         #expect(worst <= 47.5, "\(worst) bytes a job")
     }
 
-    @Test func `has room for as many as were announced without growing`() {
+    @Test func `holds the reserved number of jobs without growing`() {
         var table = JobTable()
         table.reserve(100_000)
         _ = table.insert(uid(1))

@@ -5,7 +5,7 @@ import Vocabulary
 @testable import Scheduler
 
 @Suite struct `A job that is past its last day` {
-    @Test func `is due no more, and its last success meets no later precondition`() throws {
+    @Test func `is no longer due, and its last success meets no later precondition`() throws {
         var bounds = ScheduleBounds()
         bounds.last = .init("1970-01-02")
         let daily = try Schedule(parsing: "@daily", in: ZoneCatalog { _ in nil }).within(bounds)

@@ -90,7 +90,7 @@ import Vocabulary
         return lines
     }
 
-    @Test func `comes to the same as being told of every job`() {
+    @Test func `is equivalent to adding each job separately`() {
         for seed in UInt64(1)...5 {
             let entries = entries(60, seed: seed)
             let told = story([.put(entries)], readAt: -100)
@@ -104,7 +104,7 @@ import Vocabulary
         }
     }
 
-    @Test func `that comes in pages files each by the clock at its page`() {
+    @Test func `in pages schedules each job by the clock at the time of its page`() {
         for seed in UInt64(1)...5 {
             let early = entries(40, seed: seed)
             let late = [1, 2].map { page in
@@ -131,8 +131,7 @@ import Vocabulary
         }
     }
 
-    @Test func `files jobs that are spread over an hour each at its own time, whatever the clock`()
-    {
+    @Test func `schedules jobs spread over an hour at their own times, whatever the clock`() {
         let pages = (0..<3).map { page in
             (0..<40).map { number in
                 Transcript.entry(uid(page * 100 + number).text, created: -300) { job in
@@ -178,7 +177,7 @@ import Vocabulary
         return page
     }
 
-    @Test func `keeps a plan for the rows to come although its jobs have left`() {
+    @Test func `keeps a plan for later rows although its jobs were removed`() {
         var node = Transcript.node()
         let (first, second) = (Transcript.entry(uid(1).text), Transcript.entry(uid(2).text))
         _ = node.at(2, .load(page([first], isLast: false)))
@@ -197,7 +196,7 @@ import Vocabulary
     /// A job that was there before its node started.
     private func old(_ uid: UID) -> JobEntry { Transcript.entry(uid.text, created: -50) }
 
-    @Test func `reads the cursors of what a later page brings, whatever was read before`() {
+    @Test func `reads the cursors of jobs in a later page, regardless of earlier reads`() {
         var node = Transcript.node()
         let (first, second) = (old(uid(1)), old(uid(2)))
         #expect(node.at(2, .load(page([first], isLast: false))).hasPrefix("read \(first.uid)"))
@@ -205,7 +204,7 @@ import Vocabulary
         #expect(node.at(2, .load(rows([second], isLast: true))).hasPrefix("read \(second.uid)"))
     }
 
-    @Test func `says which row names no outline, until it comes with one`() {
+    @Test func `reports a row without an outline until it arrives with one`() {
         var node = Transcript.node()
         let entries = [1, 2].map { old(uid($0)) }
         var poor = page(entries)
@@ -217,7 +216,7 @@ import Vocabulary
         #expect(node.machine.status.jobs == 2)
     }
 
-    @Test func `takes a uid that looks like the number of another kind of uid`() {
+    @Test func `accepts a uid that resembles the numeric form of another kind of uid`() {
         var node = Transcript.node()
         let odd = UIDBits(high: .max, low: 5).uid
         let entries = [uid(1), odd].map { old($0) }
@@ -226,7 +225,7 @@ import Vocabulary
         #expect(slot.map { node.machine.jobs.uid(of: $0) } == odd)
     }
 
-    @Test func `that is loaded again loses what is gone and takes what has changed`() {
+    @Test func `again drops deleted jobs and applies changed ones`() {
         var node = Transcript.node()
         let old = entries(20, seed: 1)
         _ = node.at(1, .load(page(old)))
@@ -245,7 +244,7 @@ import Vocabulary
         #expect(Array(node.machine.status.unreadable.keys) == [new[0].uid])
     }
 
-    @Test func `takes a row that was fixed although its revision is the same`() {
+    @Test func `accepts a repaired row although its revision is unchanged`() {
         var node = Transcript.node()
         var entry = entries(1, seed: 1)[0]
         entry.job = job(every: 10)
@@ -255,7 +254,7 @@ import Vocabulary
         #expect(node.at(2, .load(page([entry]))) == "wake 4")
     }
 
-    @Test func `takes the restored state of a job whose history went back`() {
+    @Test func `adopts the restored state of a job after a rollback`() {
         var node = Transcript.node()
         var entry = entries(1, seed: 1, revision: 7)[0]
         entry.job = job(every: 10)
@@ -268,7 +267,7 @@ import Vocabulary
         #expect(node.items(of: "c1").map(\.revision) == [entry.revision])
     }
 
-    @Test func `takes the restored state of a job with a uid of no usual form`() {
+    @Test func `adopts the restored state of a job with a non-standard uid`() {
         var node = Transcript.node()
         let old = Transcript.entry("odd", every: 10, created: -300, revision: 7)
         let restored = Transcript.entry("odd", every: 4, created: -300, revision: 3)
@@ -286,7 +285,7 @@ import Vocabulary
         #expect(node.machine.plans.count == 0)
     }
 
-    @Test func `that breaks off leaves nothing of itself to the next`() {
+    @Test func `that is interrupted leaves no state for the next load`() {
         var node = Transcript.node()
         let entries = (1...3).map { Transcript.entry(uid($0).text, created: -300) }
         _ = node.at(1, .load(page([entries[0], entries[1]])))
@@ -301,7 +300,7 @@ import Vocabulary
         #expect(node.machine.jobs.slot(of: entries[0].uid) != nil)
     }
 
-    @Test func `gives back what its plans have taken`() {
+    @Test func `frees the memory of its plans`() {
         var node = Transcript.node()
         _ = node.at(1, .load(page(entries(60, seed: 1))))
         #expect(node.machine.plans.count > 10)
@@ -358,10 +357,10 @@ import Vocabulary
     }
 }
 
-@Suite struct `A claim of which a part cannot be read` {
+@Suite struct `A claim with an unreadable item` {
     private let jobs = ["a", "b", "c"].map { Transcript.entry($0) }
 
-    @Test func `goes on without it, and tries it again later`() {
+    @Test func `proceeds without the item, and retries it later`() {
         var node = Transcript.node()
         _ = node.at(1, .put(jobs))
         let first = node.at(10, .deadlineReached)
@@ -378,7 +377,7 @@ import Vocabulary
         #expect(again.hasPrefix("claim c2: b 1→10 +10"))
     }
 
-    @Test func `is over if nothing is left of it`() {
+    @Test func `ends if no item is left`() {
         var node = Transcript.node()
         _ = node.at(1, .put(jobs))
         _ = node.at(10, .deadlineReached)
@@ -388,7 +387,7 @@ import Vocabulary
         #expect(node.at(10.02, won: "c1") == "wake 15.010")
     }
 
-    @Test func `leaves its slots to others`() {
+    @Test func `releases the item's slots`() {
         var node = Transcript.node(slots: 1)
         _ = node.at(1, .put([jobs[0]]))
         _ = node.at(10, .deadlineReached)

@@ -36,7 +36,7 @@ import Vocabulary
 
     // MARK: Doubts
 
-    @Test func `with a clock that is off leaves the race, and the next goes first`() {
+    @Test func `with clock skew stops claiming, and the next node goes first`() {
         let off: (inout [NodeName: Candidate]) -> Void = { $0[ranked[0]]?.isClockSkewed = true }
         var first = node(0, entry(), off)
         #expect(first.at(10, .deadlineReached) == "wake 20")
@@ -63,7 +63,7 @@ import Vocabulary
         #expect(claims(plain.at(10, .deadlineReached)))
     }
 
-    @Test func `believes notes about a job with a zone, unless other nodes may run it`() {
+    @Test func `trusts announcements about a job with a zone, unless other nodes may run it`() {
         let zoned = Transcript.entry { $0.spec.timeZone = "Etc/UTC" }
         let note = VirtualShardProgressReport(shard: shard, through: time(10))
         for isSplit in [false, true] {
@@ -109,14 +109,14 @@ import Vocabulary
         #expect(full.at(10.15, .slots(free: 1)).hasPrefix("read \(jobs[rank]);"))
     }
 
-    @Test func `alone passes nothing on`() {
+    @Test func `does not pass when it is the only node`() {
         var full = Transcript.node(slots: 0)
         _ = full.at(1, .put([entry()]))
         #expect(full.at(10, .deadlineReached) == "wake 11")
         #expect(claims(full.at(12, .slots(free: 1))))
     }
 
-    @Test func `goes at once when the first has passed, and waits less when another has`() {
+    @Test func `claims at once when the first node passes, and sooner when another does`() {
         let note = VirtualShardProgressReport(shard: shard, through: time(10))
         var second = node(1, entry())
         _ = second.at(10, .deadlineReached)
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(claims(third.at(10.02, .passed([note], by: ranked[0]))))
     }
 
-    @Test func `takes no notice of who passes after it, or passed an earlier instant`() {
+    @Test func `ignores passes by lower-ranked nodes or for an earlier scheduled time`() {
         var second = node(1, entry())
         let wake = second.at(10, .deadlineReached)
         let old = VirtualShardProgressReport(shard: shard, through: time(9))
@@ -162,7 +162,7 @@ import Vocabulary
         #expect(first.at(10.4, .deadlineReached).hasPrefix("read job"))
     }
 
-    @Test func `lets others go first with a sticky job of which it does not know where it ran`() {
+    @Test func `lets others go first for a sticky job whose last node is unknown`() {
         var first = node(0, entry { $0.route = .sticky })
         #expect(first.at(10, .deadlineReached).hasPrefix("wake 10."))
         #expect(first.at(10.4, .deadlineReached) == "read job; wake 11.400")
@@ -206,7 +206,7 @@ import Vocabulary
         #expect(turns.sorted() == [10, 20, 30, 40, 50, 60])
     }
 
-    @Test func `goes first where it is the least loaded, by what all have heard`() {
+    @Test func `goes first when it is the least loaded, by the gossiped loads`() {
         let least = entry { $0.route = .leastLoaded }
         var second = node(1, least) {
             for name in names { $0[name]?.slots = 10 }

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import Scheduler
 
 @Suite struct `The scheduler's tables` {
-    @Test func `equal schedules are compiled once and forgotten with their last user`() throws {
+    @Test func `equal schedules are compiled once and freed with their last user`() throws {
         var library = ScheduleLibrary(zones: ZoneCatalog(load: { _ in nil }))
         let one = try library.acquire("* * * * THU", zone: "UTC")
         let other = try library.acquire("* * * * THU", zone: "UTC")
@@ -71,8 +71,7 @@ import Vocabulary
         #expect(node.status.unreadable.isEmpty && zones.missing.isEmpty)
     }
 
-    @Test func `what a schedule is read under tells it from others, and jitter tells jobs`() throws
-    {
+    @Test func `schedules are distinguished by their context, and jobs by their jitter`() throws {
         var library = ScheduleLibrary(zones: ZoneCatalog(load: { _ in nil }))
         var skipping = ScheduleRules.standard
         skipping.clockChanges.gap = .skip
@@ -118,7 +117,7 @@ import Vocabulary
         }
     }
 
-    @Test func `settings report all their faults at once`() {
+    @Test func `settings report all their errors at once`() {
         #expect(SchedulerSettings().errors().isEmpty)
         var settings = SchedulerSettings()
         settings.stagger = .zero
@@ -133,7 +132,7 @@ import Vocabulary
         )
     }
 
-    @Test func `absences that touch are one, and only the last few are kept`() {
+    @Test func `adjacent store outages are merged, and only the last few are kept`() {
         var absences = StoreOutages()
         absences.begin(.untrusted, at: seconds(0))
         absences.begin(.refused, at: seconds(2))

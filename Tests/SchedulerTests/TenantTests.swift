@@ -12,7 +12,7 @@ import Vocabulary
         return entry
     }
 
-    @Test func `take turns, so that a crowd delays nobody else`() {
+    @Test func `take turns, so that one with many jobs delays no other`() {
         var node = Transcript.node(slots: 2)
         _ = node.at(1, .put(manyJobs + [stranger]))
         _ = node.at(60, .deadlineReached)
@@ -29,7 +29,7 @@ import Vocabulary
         )
     }
 
-    @Test func `are claimed only if it serves them, and it settles nothing for the others`() {
+    @Test func `are claimed only if the node serves them, and others are not settled`() {
         var node = Transcript.node()
         _ = node.at(0, members(1, serving: [NodeName("node-0"): "small"]))
         _ = node.at(1, .put([manyJobs[0], stranger]))
@@ -38,7 +38,7 @@ import Vocabulary
         #expect(node.at(60, won: "c1") == "start zebra 60; wake 120")
     }
 
-    @Test func `are claimed at once where the node before serves others`() {
+    @Test func `are claimed at once if the higher-ranked node does not serve them`() {
         let names = ["node-0", "node-1"].map { NodeName($0) }
         let first = VirtualShard(of: UID("job")).ranked(names)[0]
         var node = Transcript.node(1, of: 2)
@@ -47,7 +47,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
     }
 
-    @Test func `ask for a handful at a time while they are at their quota`() {
+    @Test func `claim only a few runs at a time while they are at their quota`() {
         var node = Transcript.node(slots: 1_000)
         _ = node.at(1, .put(manyJobs))
         _ = node.at(60, .deadlineReached)

@@ -17,8 +17,7 @@ import Vocabulary
 
     private func time(_ seconds: Double) -> Instant { Transcript.instant(seconds) }
 
-    @Test func `that goes first claims at the instant, starts what was won, and tells the others`()
-    {
+    @Test func `ranked first claims on time, starts the runs it won, and announces them`() {
         var node = Transcript.node()
         #expect(node.at(1, .put([entry()])) == "wake 10")
         #expect(node.at(9.999, .deadlineReached) == "wake 10")
@@ -27,7 +26,7 @@ import Vocabulary
         #expect(node.at(20, .deadlineReached) == "claim c2: job 10→20 +20; wake 21")
     }
 
-    @Test func `reads the cursors of jobs that were there before it`() {
+    @Test func `reads the cursors of jobs that existed before it started`() {
         var node = Transcript.node()
         let old = Transcript.entry(created: -100)
         #expect(node.at(1, .put([old])) == "read job; wake 1.001")
@@ -35,7 +34,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached) == "claim c1: job 0→10 +10; wake 11")
     }
 
-    @Test func `that goes second waits a stagger, reads, and claims what is still behind`() {
+    @Test func `ranked second waits a stagger, reads cursors, and claims what is still due`() {
         var node = Transcript.node(1, of: 2)
         #expect(node.at(1, .put([entry()])) == "wake 10")
         let turn = node.at(10, .deadlineReached)
@@ -47,7 +46,7 @@ import Vocabulary
         #expect(node.at(10.33, won: "c1") == "start job 10; wake 20")
     }
 
-    @Test func `that goes second lets go when the first was there`() {
+    @Test func `ranked second does not claim what the first has claimed`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -55,7 +54,7 @@ import Vocabulary
         #expect(node.at(10.32, .cursors([uid: time(10)])) == "wake 20")
     }
 
-    @Test func `that goes second does nothing at all once the shard is settled`() {
+    @Test func `ranked second does nothing once the shard is settled`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -64,7 +63,7 @@ import Vocabulary
         #expect(node.at(10.32, .deadlineReached) == "wake 20")
     }
 
-    @Test func `believes no note about a job that not every node may run`() {
+    @Test func `ignores announcements about a job that not every node may run`() {
         var node = Transcript.node(1, of: 2)
         let pinned = entry { $0.spec.selector.nodes = ["node-0", "node-1"].map { NodeName($0) } }
         _ = node.at(1, .put([pinned]))
@@ -73,7 +72,7 @@ import Vocabulary
         #expect(node.at(10.32, .deadlineReached) == "read job; wake 11.320")
     }
 
-    @Test func `a note from the future settles no more than a second ahead`() {
+    @Test func `an announcement dated in the future settles at most a second ahead`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry()]))
         _ = node.at(2, .settled([VirtualShardProgressReport(shard: shard, through: time(1_000))]))
@@ -92,7 +91,7 @@ import Vocabulary
         #expect(node.at(12.01, .cursors([uid: time(1)])) == "claim c1: job 1→10 +10; wake 13.010")
     }
 
-    @Test func `repairs its cursor from what another has taken`() {
+    @Test func `corrects its cursor after another node's claim`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -102,7 +101,7 @@ import Vocabulary
         #expect(next == "settle 10; wake 20")
     }
 
-    @Test func `believes the store also when its cursor is behind what was believed`() {
+    @Test func `adopts the store's cursor even if that is behind its own`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -110,7 +109,7 @@ import Vocabulary
         #expect(line == "claim c2: job -5→10 --5..0×1 misfire +10; wake 11.020")
     }
 
-    @Test func `sends an unknown claim again as it was, a refused one afresh`() {
+    @Test func `resends a claim of unknown outcome unchanged, and rebuilds a refused one`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -126,7 +125,7 @@ import Vocabulary
         #expect(node.request("c3") != node.request("c2"))
     }
 
-    @Test func `keeps asking what became of an unknown claim, though a repetition was refused`() {
+    @Test func `keeps resending a claim of unknown outcome after a resend was refused`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -139,7 +138,7 @@ import Vocabulary
         #expect(node.at(10.41, won: "c1").contains("start job"))
     }
 
-    @Test func `without trust claims nothing, and looks again when it has a new session`() {
+    @Test func `claims nothing without a trusted session, and resumes with a new one`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -173,7 +172,7 @@ import Vocabulary
         #expect(node.at(10.22, .deadlineReached) == "read job; wake 11.220")
     }
 
-    @Test func `asks for no more runs than it has slots, but skips without any`() {
+    @Test func `claims no more runs than it has slots, but records skips without slots`() {
         var node = Transcript.node(slots: 1)
         let all = entry { $0.spec.misfire = .all(limit: 5) }
         _ = node.at(1, .put([all, Transcript.entry("other", every: 30)]))
@@ -183,7 +182,7 @@ import Vocabulary
         #expect(node.at(30.2, won: "c2") == "start job 10; wake 31.200")
     }
 
-    @Test func `without a slot skips what is to be skipped`() {
+    @Test func `records skips without a free slot`() {
         var node = Transcript.node(slots: 0)
         _ = node.at(1, .put([entry { $0.spec.misfire = .skip }]))
         let line = node.at(95, .deadlineReached)
@@ -270,7 +269,7 @@ import Vocabulary
         #expect(node.machine.status.schedules == 0)
     }
 
-    @Test func `claims pending starts of jobs it knows, in their turn`() {
+    @Test func `claims pending starts of known jobs in rank order`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry(every: 1_000)]))
         let start = PendingStart(
@@ -288,7 +287,7 @@ import Vocabulary
     }
 
     @Test
-    func `asks for a pending start that is somebody else's once, until the store lists it again`() {
+    func `claims another node's pending start once, until the store lists it again`() {
         var node = Transcript.node(1, of: 2)
         _ = node.at(1, .put([entry(every: 1_000)]))
         let start = PendingStart(
@@ -314,8 +313,7 @@ import Vocabulary
         #expect(node.at(62.9, .deadlineReached).hasPrefix("claim c3: job trigger 7"))
     }
 
-    @Test func `does not repeat itself when the clock is set back, and waits no longer than meant`()
-    {
+    @Test func `repeats nothing and does not oversleep when the clock is set back`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
@@ -327,7 +325,7 @@ import Vocabulary
         #expect(node.at(16.1, .cursors([uid: time(1)])) == "wake 10")
     }
 
-    @Test func `asks again later when cursors cannot be read, without hurry`() {
+    @Test func `retries after a delay when cursors cannot be read`() {
         var node = Transcript.node()
         _ = node.at(0.5, .put([Transcript.entry(created: -100)]))
         var wakes = 0
@@ -344,7 +342,7 @@ import Vocabulary
         #expect(wakes < 60, "\(wakes) wake-ups in 20 seconds")
     }
 
-    @Test func `cannot schedule what it cannot read, and says so`() {
+    @Test func `reports a job that it cannot read, and does not schedule it`() {
         var node = Transcript.node()
         #expect(node.at(1, .put([entry { $0.spec.schedule = "at noon" }])) == "")
         #expect(node.machine.status.unreadable[uid] != nil)

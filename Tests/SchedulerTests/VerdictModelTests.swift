@@ -160,7 +160,7 @@ private struct VerdictCase {
     }
 
     @Test(.tags(.randomized))
-    func `agree also when the plan comes in pieces`() throws {
+    func `also agree when the plan is computed in steps`() throws {
         for seed in UInt64(0)..<1_000 {
             var random = SeededGenerator(seed: seed)
             let sample = VerdictCase(&random)

@@ -88,7 +88,7 @@ func skip(
         #expect(plan.runs == (1...3).map { Run(seconds($0), .schedule) })
     }
 
-    @Test func `counts the start deadline in whole: at the deadline on time, after it missed`()
+    @Test func `treats the start deadline as inclusive`()
         throws
     {
         let job = job(every: 86_400) { $0.spec.misfire = .skip }
@@ -113,7 +113,9 @@ func skip(
         #expect(plan.skips == [skip(-40, 260, 5, .misfire)])
     }
 
-    @Test func `after a hiccup an every-second job runs for the last five seconds only`() throws {
+    @Test func `after a short stall an every-second job runs for the last five seconds only`()
+        throws
+    {
         let plan = try plan(job(every: 1), from: seconds(0), at: seconds(20))
         #expect(plan.runs == (15...20).map { Run(seconds($0), .schedule) })
         #expect(plan.skips == [skip(0, 14, 14, .misfire)])
@@ -126,7 +128,7 @@ func skip(
         #expect(plan.skips == [skip(-40, 260, 5, .misfire)])
     }
 
-    @Test func `all runs the oldest up to its limit, and what is on time besides`() throws {
+    @Test func `all runs the oldest missed times up to its limit, plus those on time`() throws {
         let job = job(every: 60) { $0.spec.misfire = .all(limit: 2) }
         let plan = try plan(job, from: seconds(-40), at: seconds(330))
         #expect(
@@ -148,7 +150,7 @@ func skip(
         #expect(plan.skips == [skip(-400, 800, 2, .window)])
     }
 
-    @Test func `an instant belongs to the era it falls in, its end included`() throws {
+    @Test func `a scheduled time belongs to the era that contains it, end included`() throws {
         let job = job(every: 60) {
             $0.eras = [
                 Era(schedule: "@every 10s", timeZone: "UTC", isPaused: false, until: seconds(20)),
@@ -175,7 +177,7 @@ func skip(
         #expect(plan.runs == [Run(seconds(40), .schedule)])
     }
 
-    @Test func `a pause in the end does not keep latest from catching up`() throws {
+    @Test func `a trailing pause does not keep latest from catching up`() throws {
         let job = job(every: 10) {
             $0.eras = [
                 Era(schedule: "@every 10s", timeZone: "UTC", isPaused: false, until: seconds(25)),
@@ -187,7 +189,7 @@ func skip(
         #expect(plan.skips == [skip(0, 10, 1, .misfire), skip(20, 300, 28, .paused)])
     }
 
-    @Test func `an era in which nothing was due is passed all the same`() throws {
+    @Test func `the cursor passes an era in which nothing was due`() throws {
         let job = job(every: 86_400) {
             $0.eras = [Era(schedule: nil, timeZone: "UTC", isPaused: false, until: seconds(7))]
         }
@@ -196,7 +198,7 @@ func skip(
         #expect(plan.runs.isEmpty && plan.skips.isEmpty)
     }
 
-    @Test func `what was due while the store was away is skipped under store_loss skip alone`()
+    @Test func `times due during a store outage are skipped only under store_loss skip`()
         throws
     {
         let away = [OutagePeriod(from: seconds(5), through: seconds(30))]
@@ -209,7 +211,7 @@ func skip(
         #expect(plan2.runs == [Run(seconds(30), .schedule)])
     }
 
-    @Test func `without a slot it decides what comes before the first run`() throws {
+    @Test func `without a slot decides only the times before the first run`() throws {
         let job = job(every: 60)
         let plan = try plan(
             job,

@@ -13,7 +13,7 @@ import Vocabulary
         #expect(timer.request(after: .milliseconds(delay), from: time(0)) == time(due))
     }
 
-    @Test func `is replaced only by an earlier one, and then wakes nobody`() {
+    @Test func `is replaced only by an earlier timer, and then does not fire`() {
         var timer = WakeUpTimer()
         let set = [800, 900, 800, 200].map {
             timer.request(after: .milliseconds($0), from: time(0))

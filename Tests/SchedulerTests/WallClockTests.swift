@@ -33,7 +33,7 @@ import Vocabulary
         #expect(node.at(10.04, won: "c2").hasPrefix("start job 10"))
     }
 
-    @Test func `asks again when the first of what was refused as early is due for the store`() {
+    @Test func `retries a claim refused as early once it is due by the store's clock`() {
         var node = Transcript.node()
         node.step = .seconds(300)
         _ = node.at(0.5, .deadlineReached)
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(claim == "claim c2: job 0→10 +10; wake 311.030", "\(claim)")
     }
 
-    @Test func `goes by its own again after a while`() {
+    @Test func `returns to its own clock after a while`() {
         var node = ahead(.latest)
         node.step = .zero
         #expect(node.at(9.1, .deadlineReached) == "wake 14.100")
@@ -62,7 +62,7 @@ import Vocabulary
         #expect(node.at(20, .deadlineReached) == "claim c3: job 10→20 +20; wake 21")
     }
 
-    @Test func `calls nothing missed on the word of a clock that was just set forward`() {
+    @Test func `marks nothing as missed just after its clock was set forward`() {
         var node = Transcript.node()
         _ = node.at(1, .put([Transcript.entry { $0.spec.misfire = .skip }]))
         _ = node.at(9.8, .deadlineReached)
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(line.contains("claim c1: job 1→300 -1..290×29 misfire +300"), "\(line)")
     }
 
-    @Test func `looks again at what it has left to others as soon as it is set back`() {
+    @Test func `rechecks times left to other nodes as soon as its clock is set back`() {
         let ranked = VirtualShard(of: uid).ranked((0..<2).map { NodeName("node-\($0)") })
         var second = Transcript.node(1, of: 2)
         _ = second.at(1, .put([Transcript.entry()]))
@@ -96,7 +96,7 @@ import Vocabulary
         #expect(lines.contains { $0.contains("read job") }, "\(lines)")
     }
 
-    @Test func `covers again what it has left to others in times that are still to come`() {
+    @Test func `covers future times again that it had left to other nodes`() {
         let names = (0..<2).map { NodeName("node-\($0)") }
         let ranked = VirtualShard(of: uid).ranked(names)
         var second = Transcript.node(1, of: 2)
@@ -119,7 +119,7 @@ import Vocabulary
         #expect(claim.hasPrefix("claim c1: job 1→10 +10"), "\(claim)")
     }
 
-    @Test func `lets the store check the clock by which it has called an instant missed`() throws {
+    @Test func `lets the store verify the clock by which it marked a time as missed`() throws {
         var node = Transcript.node()
         node.step = .seconds(3_600)
         _ = node.at(0.5, .deadlineReached)

@@ -26,7 +26,7 @@ import Vocabulary
         #expect(node.at(12, slots(1)).hasPrefix("claim c1: job 1→10 +10"))
     }
 
-    @Test func `gives no slot to two runs, neither while it claims nor when it has won`() {
+    @Test func `never gives a slot to two runs, during or after a claim`() {
         var node = node(jobs: ["a", "b"])
         _ = node.at(2, slots(1))
         _ = node.at(10, .deadlineReached)
@@ -37,7 +37,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("node-0", false), ("other", true), ("drained", false), ("absent", false)])
-    func `sends on a worker whose jobs only another node can run`(name: String, isSent: Bool) {
+    func `redirects a worker whose jobs only another node can run`(name: String, isSent: Bool) {
         var node = node(jobs: ["job"])
         let members = ["node-0", "other", "drained"].map {
             Candidate(name: NodeName($0), isDraining: $0 == "drained")
@@ -57,7 +57,7 @@ import Vocabulary
         #expect(placement.coverage(Self.app, ["unused"]) == .complete)
     }
 
-    @Test func `needs no slot of the node, but its consent`() {
+    @Test func `needs no slot of the node, but the node must accept runs`() {
         var node = node(jobs: ["a", "b"])
         _ = node.at(2, .slots(free: 0))
         _ = node.at(2, slots(2))

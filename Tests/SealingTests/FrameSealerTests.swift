@@ -2,7 +2,7 @@ import Testing
 
 @testable import Sealing
 
-@Suite struct `Sealed frames` {
+@Suite struct `Encrypted frames` {
     let key = SecretKey.random()
 
     private func sealed(_ messages: [[UInt8]]) -> (header: [UInt8], frames: [[UInt8]]) {
@@ -10,7 +10,7 @@ import Testing
         return (sealer.header, messages.map { sealer.seal($0[...], .message) })
     }
 
-    @Test func `open in order, with what they end`() throws {
+    @Test func `decrypt in order, with their end markers`() throws {
         var sealer = FrameSealer(key: key)
         let frames = [
             sealer.seal([1, 2], .more), sealer.seal([], .message),
@@ -23,7 +23,7 @@ import Testing
         #expect(frames[0].count == 2 + FrameSealer.overhead)
     }
 
-    @Test func `open nothing more once one is missing, repeated, moved or changed`() throws {
+    @Test func `stop decrypting once one is missing, repeated, reordered or changed`() throws {
         let (header, frames) = sealed([[1], [2], [3]])
         for wrong in [[1], [0, 0], [1, 0], [0, 2]] {
             var opener = try #require(FrameOpener(key: key, header: header))
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test func `open under no other key or header, and take any bytes`() throws {
+    @Test func `decrypt under no other key or header, and tolerate any bytes`() throws {
         let (header, frames) = sealed([[1]])
         var other = try #require(FrameOpener(key: .random(), header: header))
         #expect(other.open(frames[0]) == nil)
@@ -54,7 +54,7 @@ import Testing
 }
 
 @Suite struct `Keys for one purpose` {
-    @Test func `two ephemeral keys give both sides one secret, and nobody else`() throws {
+    @Test func `two ephemeral keys give a shared secret to both sides only`() throws {
         let (mine, yours, stranger) = (EphemeralKey(), EphemeralKey(), EphemeralKey())
         let secret = try #require(mine.shared(with: yours.publicBytes))
         #expect(yours.shared(with: mine.publicBytes) == secret)
@@ -62,14 +62,14 @@ import Testing
         #expect(secret.count == EphemeralKey.length)
     }
 
-    @Test func `a point whose secret anybody could know is refused`() {
+    @Test func `a point that gives a predictable secret is refused`() {
         let nothing = [UInt8](repeating: 0, count: 32)
         #expect(EphemeralKey().shared(with: nothing) == nil)
         #expect(EphemeralKey().shared(with: [1] + nothing.dropLast()) == nil)
         #expect(EphemeralKey().shared(with: []) == nil)
     }
 
-    @Test func `a letter opens for its addressee alone`() throws {
+    @Test func `an encrypted message opens only for its recipient`() throws {
         let (mine, other) = (Identity.random(), Identity.random())
         let letter = try #require(mine.publicKey.seal([1, 2, 3]))
         #expect(letter.count == 3 + Identity.overhead)
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func `an identity comes back from what was written down`() throws {
+    @Test func `an identity round-trips through its stored form`() throws {
         let mine = Identity.random()
         let again = Identity(secret: try SecretKey(base64: mine.secretBase64))
         #expect(again.publicKey == mine.publicKey)
@@ -94,7 +94,7 @@ import Testing
         #expect(!"\(mine)".contains(mine.secretBase64))
     }
 
-    @Test func `a fingerprint tells keys apart without telling them`() throws {
+    @Test func `a fingerprint distinguishes keys without revealing them`() throws {
         let key = SecretKey.random()
         let again = try SecretKey(base64: key.base64)
         #expect(key.fingerprint == again.fingerprint)

@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     /// RFC 4231, test case 2.
-    @Test func `gives the RFC's message code`() {
+    @Test func `gives the RFC's message authentication code`() {
         #expect(
             Hashing.hmacSHA256(
                 Array("what do ya want for nothing?".utf8),

@@ -2,7 +2,7 @@ import Sealing
 import TestSupport
 import Testing
 
-@Suite struct `Sealing a message` {
+@Suite struct `Encrypting a message` {
     let key = SecretKey.random()
     let nonce = SecureRandom.bytes(Sealer.nonceLength)
     let header: [UInt8] = [1, 2, 3]
@@ -32,14 +32,14 @@ import Testing
     }
 
     @Test(arguments: [0, 1, 63, 64, 65, 1_400, 70_000])
-    func `can be undone at any length`(count: Int) {
+    func `round-trips at any length`(count: Int) {
         let plain = SecureRandom.bytes(count)
         let sealed = Sealer.seal(plain, nonce: nonce, additional: header, key: key)
         #expect(sealed.count == count + Sealer.tagLength)
         #expect(Sealer.open(sealed[...], nonce: nonce, additional: header, key: key) == plain)
     }
 
-    @Test func `shows every change of a single bit`() {
+    @Test func `detects every change of a single bit`() {
         let sealed = Sealer.seal([7, 8, 9], nonce: nonce, additional: header, key: key)
         for bit in 0..<(sealed.count * 8) {
             #expect(

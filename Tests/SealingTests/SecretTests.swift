@@ -11,7 +11,7 @@ import Testing
     }
 
     @Test(arguments: ["", "  \n", "not base64", "AAAA=", "ÄÄÄÄ", "=", "AAA"])
-    func `is not read from what is no base64`(text: String) {
+    func `is not read from invalid base64`(text: String) {
         #expect(throws: SealingError.notBase64) { try SecretKey(base64: text) }
     }
 
@@ -34,7 +34,7 @@ import Testing
         #expect(!dumped.contains(key.base64) && !dumped.contains("bytes"))
     }
 
-    @Test func `is told apart from another by a sentence that does not show it`() {
+    @Test func `is distinguished from another by a message that does not reveal it`() {
         #expect(
             SealingError.wrongLength(bytes: 5).description
                 == """

@@ -80,7 +80,7 @@ import Vocabulary
         return "\(page.items.count) \(page.next ?? "end")"
     }
 
-    @Test func `ends at its count or its bytes, and goes on behind its last item`() {
+    @Test func `ends at its count or byte limit, and continues after its last item`() {
         #expect(filled([1, 1], limit: 2) == "2 end")
         #expect(filled([1, 1, 1], limit: 2) == "2 c1")
         #expect(filled([900_000, 900_000, 900_000, 1]) == "2 c1")
@@ -91,7 +91,7 @@ import Vocabulary
         #expect(filled([9_000_000, 1]) == "1 c0")
     }
 
-    @Test func `moves on although it wants nothing of what it reads`() {
+    @Test func `advances although its filter matches nothing that it reads`() {
         var page = ListPage<Int>()
         let goesOn = ["a", "b", "c"].map { page.skip(bytes: 900_000, cursor: $0) }
         #expect(goesOn == [true, true, false])
@@ -100,7 +100,7 @@ import Vocabulary
 }
 
 @Suite struct `A refusal` {
-    @Test func `tells a hundred faults, and that there are more`() {
+    @Test func `reports a hundred errors, and that there are more`() {
         let faults = (0..<500).map { Problem.FieldDetail(pointer: "#/a/\($0)", .relaying("wrong")) }
         let problem = Problem(.fieldInvalid, .relaying("Wrong."), errors: faults).rebased(
             from: "#/a",

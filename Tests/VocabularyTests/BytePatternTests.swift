@@ -10,7 +10,7 @@ import Vocabulary
         (#"\bok\b"#, "ok", true), (#"\bok\b"#, "is ok.", true), (#"\bok\b"#, "broken", false),
         (#"\b"#, "", false), ("^a.*?c$", "abcbc", true), ("^a+?$", "", false),
     ])
-    func `knows the ends of words, and lazy repetitions`(
+    func `supports word boundaries and lazy repetitions`(
         pattern: String,
         text: String,
         isFound: Bool
@@ -39,7 +39,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what makes others explode takes no longer`() throws {
+    @Test func `patterns that make backtracking engines explode take no longer`() throws {
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))
@@ -53,7 +53,7 @@ import Vocabulary
         #expect(throws: ValidationError.self) { try BytePattern(deep) }
     }
 
-    @Test func `what is no pattern is a flaw with its place`() {
+    @Test func `an invalid pattern gives an error with its position`() {
         for text in [
             "(", ")", "[", "[a", "*", "a**", "a{", "a{x}", "a{3,2}", "\\", "\\q", "[z-a]", "[ä]",
             "(?=a)", "a{2}{3}", "|*",

@@ -11,7 +11,7 @@ import Vocabulary
         }
     }
 
-    @Test func `keys and values come apart as the driver manager takes them`() throws {
+    @Test func `keys and values are split as the driver manager splits them`() throws {
         let whole = try ConnectionString("Driver={A b};  Server = db ;;Data Base=x;")
         #expect(whole.pairs.map(\.key) == ["driver", "server", "database"])
         #expect(whole.pairs.map(\.value) == ["A b", "db", "x"])
@@ -30,11 +30,11 @@ import Vocabulary
         "/tmp/x", "a{b", "DSN=a;b", "DSN=a;=b", "DSN={a", "DSN={a}b", "DSN=a{b}", "DSN=a;dsn=b",
         "D\u{0}SN=a", "DSN=a;Dri\u{2060}ver=/x",
     ])
-    func `what loads code, reaches files or can be taken two ways is refused`(text: String) {
+    func `what loads code, reaches files or is ambiguous is refused`(text: String) {
         #expect(detail(text) != nil)
     }
 
-    @Test func `a template is judged by what stands around its names`() throws {
+    @Test func `a template is validated by the text around its names`() throws {
         for text in [
             "{{secret.A}}", "DSN={{secret.A}}", "shop_{{shard}}", "Driver=X;Server={{node}}.db",
             "DSN=a;Database={{open}}x",
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(detail("DSN=a;Driver=/tmp/evil.so") != nil)
     }
 
-    @Test func `no text is a trap`() {
+    @Test func `no input causes a trap`() {
         var random = SeededGenerator(seed: 3)
         let pieces = ["DSN", "=", ";", "{", "}", "}}", "{{", " ", "driver", "/", "x", "\u{FFFC}"]
         var refused = 0

@@ -28,7 +28,7 @@ import Vocabulary
     }
 
     @Test(arguments: [3, 4, 16, 48, 64, 1_000])
-    func `leaves a place for another job, and for another tenant whatever one does`(places: Int) {
+    func `leaves a slot for another job, and for another tenant whatever one does`(places: Int) {
         var held = Occupancy()
         let taken = (0..<places).map {
             fill(places, for: .init(tenant: "a", name: "\($0)"), in: &held)
@@ -39,7 +39,7 @@ import Vocabulary
     }
 
     @Test(arguments: [48, 64, 256, 1_000])
-    func `leaves a place for both if a second tenant appears while a job has all`(places: Int) {
+    func `leaves a slot for both if a second tenant appears while a job has all`(places: Int) {
         var held = Occupancy()
         let alone = FairShare.runs(amongTenants: false, amongJobs: true)
         _ = fill(places, for: .init(tenant: "a", name: "hog"), in: &held, by: alone)
@@ -49,7 +49,7 @@ import Vocabulary
         #expect(fill(places, for: .init(tenant: "b", name: "x"), in: &held) > 0)
     }
 
-    @Test func `moves to those who have less as places are freed`() {
+    @Test func `moves to those who have less as slots are freed`() {
         var held = Occupancy()
         let holders = ["a", "b"].map { Occupancy.Holder(tenant: $0, name: "x") }
         for _ in 0..<100 {

@@ -55,7 +55,7 @@ import Vocabulary
         #expect(DurationText.parse(text) == nil)
     }
 
-    @Test func `come back as written shortest`() {
+    @Test func `round-trip in their shortest form`() {
         #expect(DurationText.format(.seconds(90)) == "1m30s")
         #expect(DurationText.format(.milliseconds(1_500)) == "1s500ms")
     }

@@ -2,7 +2,7 @@ import Testing
 import Vocabulary
 
 /// To Swift a sign with an accent behind it is another character; a shell sees the sign.
-@Suite struct `A sign that is joined to its neighbour` {
+@Suite struct `A character with a combining mark` {
     @Test(arguments: [("", "\u{301}"), ("\u{600}", "")])
     func `cannot end the quotes of a shell's word`(before: String, after: String) {
         let quoted = "\(before)'\(after); id".shellQuoted

@@ -5,7 +5,7 @@ import Vocabulary
     @Test(arguments: [
         "ab", "^a", "b$", "^$", "\\bab\\b", "(?i)A+ b", "a.*b", "a{2,3}|^b ", "[^a]$",
     ])
-    func `finds the line that the pattern finds, however the input is cut`(text: String) throws {
+    func `finds the line that the pattern finds, for any chunk boundaries`(text: String) throws {
         let pattern = try BytePattern(text)
         let (start, alphabet) = (try LineSearch(text), Array("ab \n".utf8))
         for number in 0..<4_096 {

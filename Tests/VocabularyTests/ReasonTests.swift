@@ -22,7 +22,7 @@ import Vocabulary
         )
     }
 
-    @Test func `says the first choice whose values are there`() {
+    @Test func `uses the first wording whose values are present`() {
         let started = Sentence<String?, [String], Bool>(
             "started",
             "started[[ by {user}|| after {jobs}]][[{is_late}, late]]"
@@ -33,12 +33,12 @@ import Vocabulary
         #expect(started(nil, [], false).values == ["jobs": [], "is_late": false])
     }
 
-    @Test func `counts, and takes 0 for a number that is there`() {
+    @Test func `handles counts, and treats 0 as a present value`() {
         let runs = Sentence<Int?>("runs", "[[{count} {count/run/runs}||unknown]]")
         #expect([0, 1, 2, nil].map { runs($0).text } == ["0 runs", "1 run", "2 runs", "unknown"])
     }
 
-    @Test func `leaves other braces alone, and does not fill what a value says`() {
+    @Test func `leaves other braces alone, and does not expand braces inside values`() {
         let sentence = Sentence<String>("braces", #"{{{name}}} {"a": {}} {{secret.NAME}} {open"#)
         let text = sentence("{name}[[x]]").text
         #expect(text == #"{{{name}[[x]]}} {"a": {}} {{secret.NAME}} {open"#)
@@ -83,7 +83,7 @@ import Vocabulary
         #expect(reason.text == text)
     }
 
-    @Test func `is told from the note behind it`() {
+    @Test func `is separated from the note after it`() {
         let endings = Reasons.endings
         let text = "killed by ada; it did not end on TERM within 10s and was sent KILL"
         let both = Reasons.general.withNote(
@@ -93,7 +93,7 @@ import Vocabulary
         #expect(StoredSentences(of: endings).reason(parsing: text) == both)
     }
 
-    @Test func `is told from each of several notes`() {
+    @Test func `is separated from each of several notes`() {
         let endings = Reasons.endings
         let sentences = StoredSentences(of: endings)
         let notes = Reasons.general.withNote(

@@ -20,7 +20,7 @@ import Vocabulary
         ("{{parameters.id}}", "a/../../b"), ("{{parameters.id}}", #"..\x"#),
         ("{{json.parameters.id}}", ".."), ("{{job}}x/a/{{parameters.id}}", ".."),
     ])
-    func `cannot lead out of its segment`(path: String, value: String) {
+    func `cannot escape its segment`(path: String, value: String) {
         let answer = url("https://api.example/v1/sessions/" + path, value, mayBeEmpty: true)
         #expect(answer.hasPrefix("{{parameters.id}} would put . or .. into the path"))
     }
@@ -44,7 +44,7 @@ import Vocabulary
     }
 }
 
-@Suite struct `A name with json in front` {
+@Suite struct `A name with the json prefix` {
     @Test func `gives a value that cannot end its string`() throws {
         let template = try TaskTemplate(#""{{json.parameters.a}}" "{{ json.secret.S }}" {{job}}"#)
         let values = [

@@ -28,7 +28,7 @@ import Vocabulary
         #expect(try TextFileDecoder.read([]) == "")
     }
 
-    @Test func `what is no text is refused with its line and what to do`() {
+    @Test func `a file that is not text is refused with its line and what to do`() {
         for (bytes, expected) in [
             (Array("a\r\nb\r\nM".utf8) + [0xFC] + Array("ller\n".utf8), .notUTF8(line: 3)),
             (Array("a\nb\u{0}".utf8), .hasNUL(line: 2)),
@@ -58,12 +58,12 @@ import Vocabulary
         }
     }
 
-    @Test func `what cannot be seen is shown in quotes`() {
+    @Test func `invisible characters are shown in quotes`() {
         #expect("\u{FEFF}0 4\u{A0}* x\ty".escapingInvisibles == "U+FEFF0 4U+00A0* xU+0009y")
         #expect("Müller, 王".escapingInvisibles == "Müller, 王")
     }
 
-    @Test func `a damaged line does not take the others along`() throws {
+    @Test func `a corrupt line does not affect the others`() throws {
         let bytes = Array("a\r\nM".utf8) + [0xFC] + Array("\n\nb\u{0}\nc".utf8)
         let lines = try TextFileDecoder.eachLine(of: bytes)
         #expect(lines.map(\.text) == ["a", "M\u{FFFD}", "", "b\u{0}", "c"])

@@ -31,7 +31,7 @@ import Vocabulary
         "", "node n1 was lost", "node n1 ended its session", "the store was restored and accepted",
         "a reason of a later release",
     ])
-    func `is in doubt if others have closed it`(reason: String) {
+    func `is unconfirmed if another node has closed it`(reason: String) {
         #expect(doubt(.lost, reason, shell) == .nodeSilent)
         #expect(doubt(.lost, reason, worker) == .handlerSilent)
     }
@@ -62,7 +62,7 @@ import Vocabulary
         #expect(doubt(.lost, "\(reason); \(Reasons.endings.handlerStopped().text)", task) == nil)
     }
 
-    @Test func `is in doubt after a kill that left something`() {
+    @Test func `is unconfirmed after a kill that left processes`() {
         #expect(
             doubt(.killed, "killed by li; \(Reasons.endings.survivedKill().text)", nil)
                 == .survivedKill

@@ -31,7 +31,7 @@ import Workers
         )
     }
 
-    @Test func `without a word it lasts beyond the longest lease, and is lost, not returned`() {
+    @Test func `without a report it outlasts the longest lease, and is lost, not returned`() {
         let lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(1_000))
         #expect(lease.deadline == time(21_500))
         #expect(lease.expiry.state == .lost)

@@ -93,7 +93,7 @@ import Workers
         #expect(machine.builds == [:])
     }
 
-    @Test mutating func `pass over a drained host, and only that`() throws {
+    @Test mutating func `skip a drained host, and only that`() throws {
         machine.drained = ["acme": ["web3"]]
         machine.open(try poll("web3/1/x", free: 9, build: 9), as: 1, at: at(0))
         machine.open(try poll("web30/1/x"), as: 2, at: at(0))
@@ -109,7 +109,7 @@ import Workers
         #expect(step(55) == [] && machine.isIdle)
     }
 
-    @Test func `are told by tags that fit into gossip, the node's own first`() {
+    @Test func `are advertised by tags that fit into gossip, the node's own first`() {
         var tags = AppTags()
         tags.update(
             Dictionary(

@@ -25,7 +25,9 @@ import Workers
         #expect(machine.refusal(of: try poll("a")) == nil && machine.refusal(of: idle) == nil)
     }
 
-    @Test mutating func `loses its open poll when the rule changes, and counts no more`() throws {
+    @Test mutating func `loses its open poll when the rule changes, and is no longer counted`()
+        throws
+    {
         machine.open(try poll("a"), as: 1, at: at(0))
         #expect(states == ["idle"] && machine.builds.count == 1)
         try serve("bank")
@@ -66,7 +68,7 @@ import Workers
 }
 
 @Suite struct `A worker whose jobs exclude its node` {
-    @Test func `is sent on, but gets one poll after each failed search`() throws {
+    @Test func `is redirected, but gets one poll after each failed search`() throws {
         var machine = OfferMachine()
         var placement = WorkerPlacement()
         placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]
@@ -80,7 +82,7 @@ import Workers
         #expect(machine.redirect(request, at: at(36)) == nil)
     }
 
-    @Test func `stays for a short visit if some of its jobs may run there`() throws {
+    @Test func `stays briefly if some of its jobs may run there`() throws {
         var machine = OfferMachine()
         var placement = WorkerPlacement()
         placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]

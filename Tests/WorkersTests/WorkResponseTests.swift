@@ -2,7 +2,7 @@ import Testing
 import Vocabulary
 import Workers
 
-@Suite struct `An answer for the runs of several nodes` {
+@Suite struct `A response for the runs of several nodes` {
     @Test(arguments: [false, true])
     func `gives each run the lease of its own node`(isReversed: Bool) {
         let parts: [Value] = [

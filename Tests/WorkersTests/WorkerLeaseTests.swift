@@ -13,7 +13,7 @@ import Workers
         lease.handle(report.items[0], from: report.worker, at: at(seconds))
     }
 
-    @Test mutating func `says go to the first who asks, again if they repeat it, and to no other`()
+    @Test mutating func `lets only the first worker that asks start, even if it asks again`()
         throws
     {
         #expect(receiveReport(try report("a", "started")).response == ["go": true])
@@ -59,7 +59,7 @@ import Workers
         #expect(receiveReport(try report("b", "started")).response == ["go": true])
     }
 
-    @Test mutating func `takes each byte of the log once`() throws {
+    @Test mutating func `accepts each byte of the log once`() throws {
         #expect(
             receiveReport(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8)
         )
@@ -70,7 +70,7 @@ import Workers
         #expect(receiveReport(try report("a", "running", ["at": 3, "text": "b\n"])).output == [])
     }
 
-    @Test mutating func `passes a kill on, and lets nobody start after it`() throws {
+    @Test mutating func `forwards a kill, and lets no worker start after it`() throws {
         var unstarted = self
         receiveReport(try report("a", "started"))
         lease.cancel(because: "killed by li", grace: .seconds(2))

@@ -34,7 +34,7 @@ import Workers
         #expect(machine.view(of: "acme", at: at(0), .epoch).count == WorkerTableUsage.tenantLimit)
     }
 
-    @Test mutating func `still hears those it knows, and those who have runs`() throws {
+    @Test mutating func `still accepts known workers, and those that have runs`() throws {
         try flood("billing", with: 1_000)
         #expect(try machine.refusal(of: poll("w7", build: 0)) == nil)
         #expect(try machine.refusal(of: report("stranger", "running")) == nil)
@@ -56,7 +56,7 @@ import Workers
         #expect(machine.slots.count == WorkerTableUsage.appLimit / 16)
     }
 
-    @Test func `is told by tags of every tenant, however many apps one has`() {
+    @Test func `is advertised by tags for every tenant, however many apps one has`() {
         var apps = [AppName("payroll", in: "zinc"): 1]
         for number in 0..<50 { apps[AppName("a\(number)", in: "acme")] = 1 }
         var tags = AppTags()

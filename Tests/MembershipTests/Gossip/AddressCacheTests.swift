@@ -23,7 +23,7 @@ import Vocabulary
         return (book, { asked.value })
     }
 
-    @Test func `stand for all their addresses but our own, each once`() async {
+    @Test func `resolve to all their addresses except our own, without duplicates`() async {
         let (book, asked) = book([["10.0.0.3", "10.0.0.1", "10.0.0.2", "10.0.0.3"]])
         #expect(book.addresses(of: peer).isEmpty)
         let found = await book.resolved(peer).map(\.description)
@@ -33,7 +33,7 @@ import Vocabulary
         #expect(asked() == 1)
     }
 
-    @Test func `are waited for by a caller who meets another's lookup`() async {
+    @Test func `share a lookup that is already in progress`() async {
         let (asked, answered, lookups) = (TestSupport.Gate(), TestSupport.Gate(), LockedCounter(0))
         let cache = AddressCache { _, _ in
             _ = lookups.next()
@@ -50,7 +50,7 @@ import Vocabulary
         #expect(lookups.value == 1)
     }
 
-    @Test func `are bounded, and forgotten by no failure of the resolver`() async {
+    @Test func `are cached within a bound, and survive resolver failures`() async {
         let many = (1...40).map { "10.1.0.\($0)" }
         let (book, _) = book([many, []])
         #expect(await book.resolved(peer).count == AddressCache.addressLimit)
@@ -59,7 +59,7 @@ import Vocabulary
         #expect(await book.resolved(PeerAddress("no port")).isEmpty)
     }
 
-    @Test func `are not asked for where there are numbers`() async {
+    @Test func `are not looked up if they are numeric addresses`() async {
         let (book, asked) = book([[]])
         let numeric = PeerAddress("[2001:db8::1]:7946")
         #expect(book.addresses(of: numeric).map(\.description) == ["[2001:db8::1]:7946"])
@@ -84,7 +84,7 @@ private final class LockedCounter: Sendable {
     }
 }
 
-@Suite struct `Addresses that lead nowhere` {
+@Suite struct `Unroutable addresses` {
     private func statement(_ name: String, at address: String) -> Statement {
         Statement(
             Member(
@@ -112,7 +112,7 @@ private final class LockedCounter: Sendable {
             ("10.0.0.9:1", "[::ffff:169.254.3.4]:7946", false),
         ]
     )
-    func `are believed only of who is that near`(
+    func `are accepted only from a peer in the same scope`(
         speaker: String,
         advertised: String,
         isBelieved: Bool
@@ -142,7 +142,7 @@ private final class LockedCounter: Sendable {
             ("127.0.0.1:0", "127.0.0.1:0", ["127.0.0.1:7946", "rota.example:7946"], 0),
         ]
     )
-    func `are refused at the start with a sentence`(
+    func `are refused at startup with an explanation`(
         bind: String,
         advertise: String,
         seeds: [String],
@@ -162,7 +162,7 @@ private final class LockedCounter: Sendable {
         #expect(settings.errors.count == count, "\(settings.errors)")
     }
 
-    @Test func `are complained of once a minute, and strangers cannot fill the log`() {
+    @Test func `are logged once a minute, so that unknown peers cannot flood the log`() {
         var book = WarningLimiter()
         let start = MonotonicInstant(sinceBoot: .seconds(100))
         var told = 0

@@ -3,7 +3,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `A wall clock that jumps` {
-    @Test func `is off from the others before gossip has had another turn`() async throws {
+    @Test func `is detected as skew before the next gossip round`() async throws {
         let testCluster = try PeerCluster()
         let first = try await testCluster.start("a")
         for name in ["b", "c"] { try await testCluster.start(name) }

@@ -100,7 +100,7 @@ private final class BulkCluster: Sendable {
         return history
     }
 
-    @Test func `new members take whole lists, two at a time, and nobody misses a probe`()
+    @Test func `new members fetch snapshots, two at a time, and no probe is missed`()
         async throws
     {
         let history = many(20_000, text: String(repeating: "long ", count: 60))
@@ -126,7 +126,7 @@ private final class BulkCluster: Sendable {
         await stop(members)
     }
 
-    @Test func `a member that changes while it is copied hands over all of it`() async throws {
+    @Test func `a member whose list changes during a transfer sends all of it`() async throws {
         let start = many(5_000)
         try await testCluster.fill("full", start)
         let full = try await testCluster.start("full")
@@ -152,7 +152,7 @@ private final class BulkCluster: Sendable {
         await stop([full, fresh])
     }
 
-    @Test func `a flipped bit is found beside another member and fixed from the store`()
+    @Test func `a flipped bit is found by comparing with a peer, and fixed from the store`()
         async throws
     {
         let history = many(3_000)
@@ -180,7 +180,9 @@ private final class BulkCluster: Sendable {
         await stop([sound, hurt])
     }
 
-    @Test func `upkeep fixes by itself, from a member if the store is away`() async throws {
+    @Test func `maintenance repairs automatically, from a peer if the store is unavailable`()
+        async throws
+    {
         let history = many(2_000)
         for name in ["sound", "hurt"] { try await testCluster.fill(name, history) }
         do {

@@ -11,7 +11,7 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `Gossip on loopback` {
     @Test(arguments: [3, 5])
-    func `finds everybody and carries each change to all`(count: Int) async throws {
+    func `discovers all members and delivers each change to all`(count: Int) async throws {
         let testCluster = try PeerCluster()
         let names = Array(["a", "b", "c", "d", "e"].prefix(count))
         for name in names { try await testCluster.start(name) }
@@ -43,7 +43,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `finds everybody and carries a change where addresses are IPv6`() async throws {
+    @Test func `discovers all members and delivers a change over IPv6`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b", "c"] {
             let seeds = testCluster.peers.first.map { ["[::1]:\($0.driver.boundPort)"] } ?? []
@@ -60,7 +60,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `brings a late and empty peer up to date, large batches and all`() async throws {
+    @Test func `brings a late, empty peer up to date, including large batches`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b"] { try await testCluster.start(name) }
         let first = testCluster.peers[0]
@@ -89,7 +89,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `refuses and counts whoever has another key or cluster`() async throws {
+    @Test func `refuses and counts peers with another key or cluster`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b"] { try await testCluster.start(name) }
         let first = testCluster.peers[0]
@@ -155,7 +155,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `leaves so that others know, and spreads flags before`() async throws {
+    @Test func `announces its departure, and spreads flags before it`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b", "c"] { try await testCluster.start(name) }
         let peers = testCluster.peers
@@ -181,7 +181,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `goes on after its peer's port was closed`() async throws {
+    @Test func `continues after its peer's port was closed`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b"] { try await testCluster.start(name) }
         let peers = testCluster.peers
@@ -197,7 +197,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `takes a packet once and unchanged only`() async throws {
+    @Test func `rejects replayed and modified packets`() async throws {
         let testCluster = try PeerCluster()
         let local = try #require(SocketAddress("127.0.0.1:0"))
         let tap = try Socket.datagrams(at: local)
@@ -234,7 +234,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `holds out against garbage on both sockets`() async throws {
+    @Test func `tolerates garbage on both sockets`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b"] { try await testCluster.start(name) }
         let peers = testCluster.peers
@@ -265,7 +265,7 @@ struct `Gossip on loopback` {
         await testCluster.stopAll()
     }
 
-    @Test func `is refused with sentences when its settings make no sense`() throws {
+    @Test func `rejects invalid settings with an explanation`() throws {
         let testCluster = try PeerCluster()
         var settings = testCluster.settings("a", seeds: ["nowhere"])
         settings.bindAddress = "0.0.0.0:0"

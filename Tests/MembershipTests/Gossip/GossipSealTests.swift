@@ -5,10 +5,10 @@ import Vocabulary
 
 @testable import Membership
 
-@Suite struct `Sealed packets` {
+@Suite struct `Encrypted packets` {
     private let keys = GossipKeys(key: .random(), clusterID: "test")
 
-    @Test func `say under which key they are, and are opened under that alone`() throws {
+    @Test func `name their key, and decrypt only with that key`() throws {
         let ring = keys.ring
         let (wider, id) = try ring.adding(.random(), at: .epoch, by: "li")
         let both = GossipKeys(wider)
@@ -24,7 +24,7 @@ import Vocabulary
         #expect(open.decrypt(lying) == .refused(.foreign))
     }
 
-    @Test func `follow the ring while they fly`() throws {
+    @Test func `stay readable in flight while the key ring changes`() throws {
         var sender = PacketCipher(keys: keys)
         var receiver = PacketCipher(keys: GossipKeys(keys.ring))
         let (wider, id) = try keys.ring.adding(.random(), at: .epoch, by: "li")
@@ -40,7 +40,7 @@ import Vocabulary
         #expect(Set(packets.map { Array($0[4..<20]) }).count == 100)
     }
 
-    @Test func `are refused when any bit of header or contents is another`() {
+    @Test func `are refused if any bit of the header or contents is changed`() {
         var sender = PacketCipher(keys: keys)
         let packet = sender.encrypt([1, 2, 3])
         for place in packet.indices {
@@ -59,7 +59,7 @@ import Vocabulary
         }
     }
 
-    @Test func `come from another cluster in vain, with the same key`() {
+    @Test func `from another cluster are refused, even with the same key`() {
         let key = SecretKey.random()
         var here = PacketCipher(keys: GossipKeys(key: key, clusterID: "here"))
         var there = PacketCipher(keys: GossipKeys(key: key, clusterID: "there"))
@@ -74,7 +74,7 @@ import Vocabulary
         #expect(keyed.decrypt(here.encrypt([1])) == .refused(.unknownKey(.unkeyed)))
     }
 
-    @Test func `count once, a late one too, and an old one not at all`() {
+    @Test func `are accepted once, even if late, but not if too old`() {
         var sender = PacketCipher(keys: keys)
         var receiver = PacketCipher(keys: keys)
         let packets = (0..<1_100).map { sender.encrypt([UInt8($0 % 256)]) }
@@ -88,7 +88,7 @@ import Vocabulary
         #expect(sender.decrypt(packets[5]) == .refused(.replayed))
     }
 
-    @Test func `of ever more sessions cost no more memory`() {
+    @Test func `use bounded memory for any number of sessions`() {
         var windows = ReplayWindows()
         for session in 0..<UInt64(ReplayWindows.sessionLimit + 10) {
             #expect(windows.accept(1, of: session) == true)
@@ -98,7 +98,7 @@ import Vocabulary
         #expect(windows.accept(1, of: newest) == false)
     }
 
-    @Test func `that ask a stranger are longer than the longest answer, and read the same`()
+    @Test func `that query an unknown peer are padded beyond the longest reply`()
         throws
     {
         let longest = NodeName(String(repeating: "n", count: 127))
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(PacketFilter.paddedIfPing(told, of: [.signalAck(7)], upTo: 1_000) == told)
     }
 
-    @Test func `to a stranger are no longer than what came`() {
+    @Test func `to an unknown peer are no longer than its request`() {
         let sender = Sender(name: NodeName("a"), bootEpoch: 1, position: .start)
         let statement = Frame.statement(
             Statement(

@@ -12,7 +12,7 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `A gossip shell` {
     @Test(arguments: [1, 7, 60, 300])
-    func `passes on what its list got by itself`(count: Int) async throws {
+    func `forwards changes that its list received by another path`(count: Int) async throws {
         let testCluster = try PeerCluster()
         // Nobody hears of it by being asked whether it is alive.
         for name in ["a", "b", "c"] {
@@ -37,7 +37,7 @@ struct `A gossip shell` {
         await testCluster.stopAll()
     }
 
-    @Test func `sends two whole lists at a time, and says to others that it is busy`() async throws
+    @Test func `sends two snapshots at a time, and tells other peers that it is busy`() async throws
     {
         let testCluster = try PeerCluster()
         let full = try await testCluster.start("full")
@@ -78,7 +78,7 @@ struct `A gossip shell` {
         await testCluster.stopAll()
     }
 
-    @Test func `is patient with a silent member whose host takes streams`() async throws {
+    @Test func `waits longer for a silent member whose host accepts connections`() async throws {
         let testCluster = try PeerCluster()
         for name in ["a", "b", "stopped", "dead"] {
             try await testCluster.start(name) {

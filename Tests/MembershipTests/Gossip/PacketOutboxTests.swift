@@ -31,7 +31,7 @@ import Vocabulary
         }
     }
 
-    @Test func `that say the same are sealed once, and go to all`() {
+    @Test func `with equal contents are encrypted once, and sent to all`() {
         var outbox = PacketOutbox()
         var sealer = Sealer()
         for address in addresses { outbox.add(one, to: address) { sealer.seal($0) } }
@@ -66,7 +66,7 @@ import Vocabulary
         #expect(sealer.sealed == [one, other, one])
     }
 
-    @Test func `to a stranger are its own alone`() {
+    @Test func `to an unknown peer are not shared with others`() {
         var outbox = PacketOutbox()
         var sealer = Sealer()
         outbox.add(one, to: addresses[0]) { sealer.seal($0) }
@@ -78,7 +78,7 @@ import Vocabulary
         #expect(packets.map(\.addresses) == addresses.map { [$0] })
     }
 
-    @Test func `are gone once taken, and so is what they were sealed as`() {
+    @Test func `are removed once taken, together with their encrypted form`() {
         var outbox = PacketOutbox()
         var sealer = Sealer()
         #expect(outbox.flush().isEmpty)

@@ -53,7 +53,7 @@ import Vocabulary
         return try await proof.finding(on: peer, at: own)
     }
 
-    @Test func `a peer is believed once it has read this process's registration`() async throws {
+    @Test func `a peer is trusted once it has read this process's registration`() async throws {
         let registered = register("me")
         #expect(try await finding(copied.head) == .unproven)
         #expect(try await finding(registered) == .sameStore)
@@ -62,7 +62,7 @@ import Vocabulary
         #expect(try await finding(store.head) == .sameStore)
     }
 
-    @Test func `a newcomer without a list is believed at the address that it has registered`()
+    @Test func `a new member without a list is trusted at its registered address`()
         async throws
     {
         _ = (register("me"), register("new"))
@@ -72,8 +72,9 @@ import Vocabulary
     }
 
     @Test(arguments: [0, 1, 5])
-    func `a member of a copy is refused, however far this store has come`(commits: Int) async throws
-    {
+    func `a member of a copied store is refused, however far this store has advanced`(
+        commits: Int
+    ) async throws {
         _ = register("me")
         var copy = store.state.withLock { $0.history }
         Self.register("peer", in: &copy)
@@ -89,7 +90,7 @@ import Vocabulary
         #expect(try await finding(registered) == .sameStore)
     }
 
-    @Test func `a process that cannot register believes known addresses, unless its own is new`()
+    @Test func `a process that cannot register trusts known addresses, unless its own is new`()
         async throws
     {
         store.edit { $0.failure = .unavailable("down") }

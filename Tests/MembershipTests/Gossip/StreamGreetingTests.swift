@@ -36,10 +36,10 @@ private struct ConnectionPair {
 }
 
 @Suite(.tags(.integration))
-struct `Stream greetings` {
+struct `Stream handshakes` {
     private let ring = KeyRing(first: .random(), clusterID: "test")
 
-    @Test func `read what they write and nothing else`() throws {
+    @Test func `round-trip, and reject anything else`() throws {
         let greeting = StreamHandshake(
             key: KeyID(7),
             cluster: 0x0102_0304_0506_0708,
@@ -60,7 +60,7 @@ struct `Stream greetings` {
         #expect(StreamHandshake([]) == nil)
     }
 
-    @Test func `give two directions of keys that depend on all that was said`() throws {
+    @Test func `derive a key for each direction from the whole transcript`() throws {
         let keys = GossipKeys(ring)
         let (mine, yours) = (EphemeralKey(), EphemeralKey())
         let secret = try #require(mine.shared(with: yours.publicBytes))
@@ -121,7 +121,7 @@ struct `Stream greetings` {
         return (await dialled, taken)
     }
 
-    @Test func `let two talk whose keys in use differ, if the host has both`() async throws {
+    @Test func `connect peers with different active keys, if the listener has both`() async throws {
         let (wider, id) = try ring.adding(.random(), at: .epoch, by: "li")
         let (old, both) = (GossipKeys(ring), GossipKeys(try wider.using(id)))
         let forth = try await runHandshake(old, both)
@@ -139,14 +139,14 @@ struct `Stream greetings` {
         #expect(met.host == .otherCluster(other.ring.clusterFingerprint))
     }
 
-    @Test func `let nobody in who has the names and not the key`() async throws {
+    @Test func `reject a peer that has the names but not the key`() async throws {
         let falseRing = KeyRing(first: .random(), clusterID: "test")
         let met = try await runHandshake(GossipKeys(falseRing), GossipKeys(ring))
         #expect(met.host == .foreign)
         #expect(met.guest != nil)
     }
 
-    @Test func `are not believed of a longer first frame than a proof needs`() async throws {
+    @Test func `reject a first frame that is longer than a proof needs`() async throws {
         let line = try ConnectionPair()
         let keys = GossipKeys(ring)
         let guest = try Socket.connecting(to: line.address)
@@ -165,7 +165,7 @@ struct `Stream greetings` {
         #expect(fault == .foreign)
     }
 
-    @Test func `of a stranger are answered by no more than they are long`() async throws {
+    @Test func `of an unknown peer get a reply no longer than the request`() async throws {
         let line = try ConnectionPair()
         let guest = try Socket.connecting(to: line.address)
         let socket = try #require(await line.accepted())

@@ -7,8 +7,8 @@ import Vocabulary
 
 @testable import Membership
 
-@Suite struct `A member whose list is coming from the store` {
-    @Test func `finds nothing wrong when gossip would bring it too`() async throws {
+@Suite struct `A member that is loading its list from the store` {
+    @Test func `reports no error when gossip offers a snapshot too`() async throws {
         let testCluster = try PeerCluster()
         let replica = try Replica(ReplicaSettings(path: testCluster.folder + "/list.db"))
         let driver = try GossipDriver(

@@ -16,7 +16,7 @@ import Vocabulary
         return try ring.using(KeyID(used))
     }
 
-    @Test func `grows by a key that waits, is used, and the old one retires`() throws {
+    @Test func `adds a pending key, activates it, and retires the old one`() throws {
         let first = KeyRing(first: .random())
         let (second, id) = try first.adding(.random(), at: now, by: "li")
         #expect(id == KeyID(2))
@@ -30,7 +30,7 @@ import Vocabulary
         #expect(fourth.clusterID == first.clusterID)
     }
 
-    @Test func `adds nothing while a key waits, and changes nothing when nothing changes`() throws {
+    @Test func `adds no key while one is pending, and ignores no-op changes`() throws {
         let (once, id) = try KeyRing(first: .random()).adding(.random(), at: now, by: "li")
         let (twice, same) = try once.adding(.random(), at: now, by: "wang")
         #expect(twice == once && same == id)
@@ -62,7 +62,7 @@ import Vocabulary
         }
     }
 
-    @Test func `numbers keys on past 255 and never twice at a time`() throws {
+    @Test func `wraps key numbers after 255 without duplicates`() throws {
         var ring = KeyRing(first: .random())
         var seen: [UInt8] = []
         for _ in 0..<300 {
@@ -76,14 +76,14 @@ import Vocabulary
         #expect(!seen.contains(0))
     }
 
-    @Test func `is what its text says`() throws {
+    @Test func `round-trips through its text`() throws {
         let ring = try ring(3, used: 2)
         #expect(try KeyRing(text: ring.text) == ring)
         #expect(ring.text.utf8.count <= KeyRing.fileLimit)
         #expect(try self.ring(KeyRing.limit, used: 8).text.utf8.count <= KeyRing.fileLimit)
     }
 
-    @Test func `is made of a single key as well`() throws {
+    @Test func `can be parsed from a single key`() throws {
         let key = SecretKey.random()
         let ring = try KeyRing(text: "# made on m1\n \(key.base64)\n\n")
         #expect(ring == KeyRing(first: key))
@@ -100,7 +100,7 @@ import Vocabulary
             "cluster a\nversion 1\nuse 1\nkey 1 KEY\npassword hunter2",
         ]
     )
-    func `is not made of anything else, and the refusal repeats none of it`(text: String) {
+    func `rejects other text without echoing it`(text: String) {
         let key = SecretKey.random().base64
         #expect {
             try KeyRing(text: text.replacing("KEY", with: key))
@@ -117,7 +117,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is taken over only by a later one of the same cluster`() throws {
+    @Test func `is replaced only by a newer ring of the same cluster`() throws {
         let ring = try ring(2)
         let keys = GossipKeys(ring)
         let later = try ring.using(KeyID(2))
@@ -128,7 +128,7 @@ import Vocabulary
         #expect(keys.ring == later)
     }
 
-    @Test func `lets members in under each of its keys and under no other`() throws {
+    @Test func `admits members with any of its keys and no other`() throws {
         let old = GossipKeys(try ring(2))
         let now = GossipKeys(try old.ring.using(KeyID(2)))
         #expect(old.memberToken != now.memberToken)

@@ -128,7 +128,7 @@ private final class KeyCluster {
 }
 
 @Suite(.tags(.integration), .serialized)
-struct `Changing keys` {
+struct `Key rotation` {
     private func added(_ master: KeyedMember) async throws -> KeyID {
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.adding(.random(), at: SystemClock.wall, by: "li").ring
@@ -136,7 +136,7 @@ struct `Changing keys` {
         return try #require(ring.entries.last?.id)
     }
 
-    @Test func `takes all sealed values along, in commits that any store takes`() async throws {
+    @Test func `re-encrypts all values, in commits that fit any store`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         let old = master.keys.ring
@@ -239,7 +239,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `reaches a member that was away through all of it`() async throws {
+    @Test func `reaches a member that was down throughout`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         for name in ["a", "b"] { try await testCluster.start(name) }
@@ -266,7 +266,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `tells a member that has missed it, and those it knocks at, which key is lacking`()
+    @Test func `tells a member that missed it, and the peers it contacts, which key is missing`()
         async throws
     {
         let testCluster = try KeyCluster()
@@ -289,7 +289,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `is sealed to a newcomer by a master, and not to one that is forgotten`()
+    @Test func `is encrypted by a master for a new member, but not for a forgotten one`()
         async throws
     {
         let testCluster = try KeyCluster()
@@ -323,7 +323,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `goes on with no key that somebody was given who is forgotten`() async throws {
+    @Test func `does not continue with a key that a forgotten member was given`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         try await testCluster.start("a")
@@ -387,7 +387,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `finds the others by the store alone`() async throws {
+    @Test func `finds the other members through the store alone`() async throws {
         let testCluster = try KeyCluster()
         for name in ["a", "b", "c"] { try await testCluster.start(name, seeds: []) }
         #expect(await testCluster.eachSeesAll())
@@ -415,7 +415,7 @@ struct `Changing keys` {
         await testCluster.stopAll()
     }
 
-    @Test func `goes on from a store that was restored to an earlier ring`() async throws {
+    @Test func `continues from a store that was restored to an earlier ring`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         let id = try await added(master)

@@ -122,13 +122,13 @@ import Vocabulary
         #expect(claims(actions) == [[Self.b]])
     }
 
-    @Test func `of jobs that cannot be read nothing is claimed`() throws {
+    @Test func `nothing is claimed if no job can be read`() throws {
         var node = Node()
         let id = try node.firstClaim()
         #expect(claims(node.at(60.1, .definitionsLoaded(id, [:]))) == [])
     }
 
-    @Test func `a store that is away before the claim counts as away`() throws {
+    @Test func `a store outage before the claim counts as an outage`() throws {
         func subjects(after failure: (inout Node, RequestID) -> Void) throws -> [ClaimItem.Subject]
         {
             var node = Node(storeLoss: .skip)
@@ -156,7 +156,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a claim that may have been taken is sent again with the same jobs`() throws {
+    @Test func `a claim that may have been committed is resent with the same jobs`() throws {
         var node = Node()
         let id = try node.firstClaim()
         let jobs = [Self.a, Self.b]
@@ -170,7 +170,7 @@ import Vocabulary
         #expect(sent == [jobs])
     }
 
-    @Test func `a run that lacks a result or has a wrong parameter fails by name, for good`() throws
+    @Test func `a run with a missing result or wrong parameter fails finally, and names it`() throws
     {
         var node = Node { spec in
             var task = ShellTask(command: "true")
@@ -264,7 +264,7 @@ import Vocabulary
         }
     }
 
-    @Test func `the runner hears of waiting starts and edits that move a successor`() throws {
+    @Test func `the runner is told of pending starts and edits that move a successor`() throws {
         var node = Node()
         _ = node.at(1, .pendingStarts([], waiting: [:]))
         let id = try node.sentClaim()
@@ -351,7 +351,9 @@ import Vocabulary
         #expect(isAtWork == [false, false, true])
     }
 
-    @Test func `what differs from the store's copy is given back, the rest starts`() throws {
+    @Test func `runs whose job differs from the store's copy are given back, the rest start`()
+        throws
+    {
         var node = Node()
         let id = try node.firstClaim()
         _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))
@@ -389,7 +391,7 @@ import Vocabulary
         #expect(whileFull.isEmpty && !afterwards.isEmpty)
     }
 
-    @Test func `what a former session has won is not started`() throws {
+    @Test func `runs won by a former session are not started`() throws {
         var node = Node()
         let id = try node.firstClaim()
         _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))

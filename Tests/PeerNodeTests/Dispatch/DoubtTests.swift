@@ -6,8 +6,8 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite struct `A node's doubts about itself` {
-    @Test func `where no clocks agree nobody is left out, not even who has not said so yet`() {
+@Suite struct `A node's self-assessment` {
+    @Test func `no node is excluded if no clocks agree, even one that has not reported yet`() {
         let members = ["a", "b", "c"].map { name in
             Member(
                 name: NodeName(name),
@@ -32,7 +32,7 @@ import Vocabulary
         #expect(eligible(doubts) == ["a", "b", "c"])
     }
 
-    @Test func `a list is stale once it has been behind for the patience, until it is level`() {
+    @Test func `a list is stale once it has lagged for the timeout, until it catches up`() {
         var freshness = Freshness(timeout: .seconds(2))
         func news(_ isLevel: Bool, _ seconds: Int) -> Bool? {
             freshness.update(

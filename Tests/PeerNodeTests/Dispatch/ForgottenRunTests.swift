@@ -44,7 +44,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is adopted from the runner is not forgotten`() async throws {
+    @Test func `a run that is adopted from the runner is not forgotten`() async throws {
         try await racing { dispatcher in
             store.gate.open()
             let order = RunOrder.shell("true")
@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is forgotten is reported once, however late it can be looked for`() async {
+    @Test func `a forgotten run is reported once, however late the check`() async {
         let told = Mutex<[Completion]>([])
         let living = Mutex<[SessionID?]>([nil, nil])
         let guesses = Mutex(1)
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(told.withLock { $0.map(\.state) } == [.returned])
     }
 
-    @Test func `what ends while it is looked for is not forgotten`() async {
+    @Test func `a run that ends during the check is not forgotten`() async {
         let store = LateStore(failures: 0)
         var runs = ForgottenRuns(
             store: store,
@@ -98,7 +98,7 @@ import Vocabulary
         #expect(store.isOpen.withLock { !$0 })
     }
 
-    @Test func `what is under another session is nobody's to report`() async {
+    @Test func `a run of another session is not reported`() async {
         var runs = ForgottenRuns(
             store: LateStore(failures: 0),
             current: { SessionID(8) },

@@ -134,7 +134,7 @@ import Vocabulary
         #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
     }
 
-    @Test mutating func `what has waited in a lane goes in one claim, and is started`() throws {
+    @Test mutating func `items queued in a lane are sent in one claim, and started`() throws {
         let shop = try stallTenant()
         let next = at(3, win(shop))
         try #require(next.map(\.jobs) == [["shop-2", "shop-3"]])
@@ -142,13 +142,13 @@ import Vocabulary
         #expect(started == ["plain-1", "shop-1", "shop-2", "shop-3"])
     }
 
-    @Test mutating func `what has waited is not sent once the node drains`() throws {
+    @Test mutating func `queued items are not sent once the node drains`() throws {
         let shop = try stallTenant()
         #expect(at(3, .draining(true)) == [])
         #expect(at(3, win(shop)) == [])
     }
 
-    @Test mutating func `a lane that is refused holds no plain job back, and is tried again`()
+    @Test mutating func `a refused lane blocks no plain job, and is retried`()
         throws
     {
         let shop = try stallTenant()
@@ -157,7 +157,8 @@ import Vocabulary
         #expect(again.flatMap(\.jobs).contains("shop-1"))
     }
 
-    @Test mutating func `a lane leaves as many slots as it holds, and goes on when it can`() throws
+    @Test mutating func `a lane leaves as many slots free as it holds, and resumes when it can`()
+        throws
     {
         let shop = try stallTenant()
         let pendingStarts = parts(1...20, of: "shop-1")
@@ -173,7 +174,7 @@ import Vocabulary
         #expect(count == 20)
     }
 
-    @Test mutating func `a freed slot goes past what waits for a full lane`() throws {
+    @Test mutating func `a freed slot bypasses items that wait for a full lane`() throws {
         _ = try stallTenant()
         // These take all free slots but one, which the shop has to leave to the other tenants.
         let others = parts(1...1, of: "plain-4") + parts(2...2, of: "mill-p")
@@ -193,15 +194,14 @@ import Vocabulary
         #expect(at(3, .ended([end])).map(\.jobs) == [["shop-p"]])
     }
 
-    @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {
+    @Test mutating func `a claim of unknown outcome is resent unchanged`() throws {
         let shop = try stallTenant()
         #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
         #expect(machine.scheduling.claims == 2)
         #expect(at(4, .scheduler(.deadlineReached)) == [shop])
     }
 
-    @Test mutating func `what has waited is not sent once the session is no longer trusted`() throws
-    {
+    @Test mutating func `queued items are not sent once the session is no longer trusted`() throws {
         let shop = try stallTenant()
         #expect(at(11, .claimed(shop.id, [.taken(cursor: start)])) == [])
         #expect(machine.scheduling.claims == 1)
@@ -281,7 +281,7 @@ import Vocabulary
         await running.value
     }
 
-    @Test func `an end that is too large for the store holds up no other`() async throws {
+    @Test func `an end that is too large for the store blocks no other`() async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let completions = Completions(

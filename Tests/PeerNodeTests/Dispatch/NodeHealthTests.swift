@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite struct `The race for runs` {
+@Suite struct `The set of competing nodes` {
     private func member(
         _ name: String,
         _ role: MemberRole = .node,
@@ -23,7 +23,7 @@ import Vocabulary
         return member
     }
 
-    @Test func `is left for want of a session only after ten seconds`() {
+    @Test func `loses a node without a session only after ten seconds`() {
         let time = { MonotonicInstant(sinceBoot: .seconds($0 as Int)) }
         var doubts = NodeHealth.Conditions()
         #expect(!doubts.hasLostSession(at: time(100)))
@@ -31,7 +31,7 @@ import Vocabulary
         #expect([109, 110].map { doubts.hasLostSession(at: time($0)) } == [false, true])
     }
 
-    @Test func `is between nodes that are alive, and each knows best how it stands itself`() {
+    @Test func `has the live nodes, and each node's own view of its health prevails`() {
         let members = [
             member("n1"), member("n2"), member("n3", .node, .suspect), member("m1", .master),
         ]

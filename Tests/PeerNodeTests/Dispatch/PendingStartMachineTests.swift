@@ -38,13 +38,13 @@ import Vocabulary
         .fetched(PendingStartOutlook(due: due, next: delay.map(clock.advanced), clock: clock))
     }
 
-    @Test mutating func `asks nothing more while nothing waits`() {
+    @Test mutating func `stops polling while nothing is pending`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(answer(), at: 5) == [.publish([])])
         #expect(handle(.deadlineReached, at: 60_000) == [])
     }
 
-    @Test mutating func `asks when the next pending start is due, counted from the question`() {
+    @Test mutating func `polls when the next pending start is due, counted from the request`() {
         #expect(handle(.changed, at: 100) == [.fetch])
         #expect(
             handle(answer(nextIn: .seconds(3)), at: 900) == [.publish([]), .wake(at: time(3_100))]
@@ -54,7 +54,7 @@ import Vocabulary
     }
 
     @Test
-    mutating func `asks again for a pending start that came due while the answer was on its way`() {
+    mutating func `polls again for a pending start that came due during the response`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(
             handle(answer(nextIn: .milliseconds(2)), at: 50) == [.publish([]), .wake(at: time(51))]
@@ -62,8 +62,7 @@ import Vocabulary
         #expect(handle(.deadlineReached, at: 51) == [.fetch])
     }
 
-    @Test mutating func `asks once, and after the answer, for what has changed during a question`()
-    {
+    @Test mutating func `polls once more, after the response, for changes during a request`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(.changed, at: 1) == [])
         #expect(handle(.changed, at: 2) == [])
@@ -71,13 +70,13 @@ import Vocabulary
         #expect(handle(answer(), at: 9) == [.publish([])])
     }
 
-    @Test mutating func `repeats a question that has failed, although nothing changes`() {
+    @Test mutating func `retries a failed request although nothing changes`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(.failed, at: 5) == [.wake(at: time(205))])
         #expect(handle(.deadlineReached, at: 205) == [.fetch])
     }
 
-    @Test mutating func `asks every ten seconds while anything waits`() {
+    @Test mutating func `polls every ten seconds while anything is pending`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(answer(nextIn: .seconds(3_600)), at: 1).last == .wake(at: time(10_000)))
         #expect(handle(.deadlineReached, at: 10_000) == [.fetch])
@@ -88,7 +87,7 @@ import Vocabulary
         )
     }
 
-    @Test mutating func `asks again soon while a job may have more than was listed`() {
+    @Test mutating func `polls again soon while a job may have more than was listed`() {
         let held = Array(repeating: pendingStart, count: PendingStartMachine.limit)
         _ = handle(.changed, at: 0)
         #expect(handle(answer(held), at: 5).last == .wake(at: time(1_000)))

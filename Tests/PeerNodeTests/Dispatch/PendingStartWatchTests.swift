@@ -19,7 +19,7 @@ import Vocabulary
     }
 
     @Test
-    func `pending starts beyond what one answer holds are told of once the others are done with`()
+    func `pending starts beyond one response are reported once the others are handled`()
         async throws
     {
         try FileStore.makeFolder(folder)

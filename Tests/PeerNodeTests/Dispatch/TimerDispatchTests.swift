@@ -29,7 +29,7 @@ import Vocabulary
         #expect(times == ["00:00:01", "00:00:01", "00:00:02", "00:00:02"])
     }
 
-    @Test func `finds one that is due at once by itself, if word of it is lost`() throws {
+    @Test func `finds one that is already due, even if its announcement is lost`() throws {
         var node = try TimerNode()
         try node.set(in: .zero, isTold: false)
         try node.wait(.seconds(2))
@@ -114,7 +114,7 @@ import Vocabulary
         #expect(node.started.count == 18)
     }
 
-    @Test func `is not held up by the unrecorded ends of another job`() throws {
+    @Test func `is not blocked by the unrecorded ends of another job`() throws {
         var node = try TimerNode(slowCallLimit: 20)
         let orders = (0..<6).map { number in
             var order = RunOrder.order(.http(HTTPTask(url: "http://localhost/")))
@@ -161,8 +161,7 @@ import Vocabulary
         #expect(node.started.count == 1)
     }
 
-    @Test func `gives back what a claim has won whose answer was lost, and starts it once`() throws
-    {
+    @Test func `gives back timers whose claim response was lost, and starts each once`() throws {
         var node = try TimerNode()
         node.losesAnswer = true
         try node.set(3, in: .zero)
@@ -171,7 +170,7 @@ import Vocabulary
         #expect(node.started.map(\.grant.key.attempt) == [2, 2, 2])
     }
 
-    @Test func `gives that back also if the job is deleted before it has looked`() throws {
+    @Test func `also gives them back if the job is deleted before the check`() throws {
         var node = try TimerNode()
         node.losesAnswer = true
         try node.set(3, in: .zero)
@@ -184,7 +183,7 @@ import Vocabulary
         #expect(node.summaries == summaries)
     }
 
-    @Test func `gives that back while it stops, and is undrained by nobody`() throws {
+    @Test func `gives them back while it stops, and cannot be undrained then`() throws {
         var node = try TimerNode()
         node.losesAnswer = true
         try node.set(3, in: .zero)
@@ -194,7 +193,7 @@ import Vocabulary
         #expect(node.started.isEmpty && node.timers(.waiting).count == 3)
     }
 
-    @Test func `gives back what its former life has claimed, and no run that it cannot explain`()
+    @Test func `gives back its previous process's claims, but no run that it cannot explain`()
         throws
     {
         var node = try TimerNode()
@@ -270,7 +269,7 @@ import Vocabulary
         #expect(node.started.map(\.successorAt) == [successor])
     }
 
-    @Test func `hears of a kill that gossip has not brought`() throws {
+    @Test func `learns of a kill that gossip has not delivered`() throws {
         var node = try TimerNode()
         try node.set(in: .zero)
         let grant = try #require(node.started.first).grant

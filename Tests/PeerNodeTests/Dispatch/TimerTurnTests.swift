@@ -49,7 +49,7 @@ import Vocabulary
         return queues.dueJobs.jobs(in: nil)
     }
 
-    @Test mutating func `take turns at asking first for the one start of a rate`() {
+    @Test mutating func `take turns at claiming first for the only start that a rate allows`() {
         for name in ["a", "b", "c"] { claim(UID(name), heldBy: .rate) }
         var winners = ""
         for _ in 1...6 {
@@ -60,7 +60,7 @@ import Vocabulary
         #expect(winners == "abcabc")
     }
 
-    @Test mutating func `ask for a place before the job that has freed it, if it is theirs too`() {
+    @Test mutating func `claim a shared slot before the job that freed it`() {
         claim(UID("a"), wins: true, heldBy: .pool)
         claim(UID("same-pool"), heldBy: .pool)
         claim(UID("same-quota"), heldBy: .quota, in: .init(tenant: "shop", pool: nil))
@@ -81,7 +81,7 @@ import Vocabulary
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `are indexed in the order in which a search of all would find them`(seed: UInt64) {
+    func `are indexed in the same order as a full scan would give`(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         var index = DueTimerJobs()
         var all: [UID: (time: Instant, turn: Int)] = [:]
@@ -139,7 +139,7 @@ import Vocabulary
         #expect(before == [2, 16] && queues.burst(of: UID("many")) == 1)
     }
 
-    @Test mutating func `look past timers of a newer build, until such a worker comes`() {
+    @Test mutating func `skip timers of a newer build until such a worker connects`() {
         let job = UID("a")
         claim(job, heldBy: .build(through: now.wall))
         var draft = TimerClaim(by: SessionID(1), revision: .zero, nonce: ClaimNonce(2), limit: 1)

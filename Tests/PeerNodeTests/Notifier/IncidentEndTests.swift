@@ -71,7 +71,7 @@ import Vocabulary
     }
 
     @Test(arguments: [SkipReason.store, .misfire])
-    func `and a new beginning make a job unstable only without a known cause`(reason: SkipReason) {
+    func `and a recurrence mark a job as unstable only without a known cause`(reason: SkipReason) {
         for _ in 1...2 {
             fixture.skip(reason)
             fixture.pass(seconds: 10)

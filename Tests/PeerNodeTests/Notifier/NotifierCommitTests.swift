@@ -76,7 +76,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
 }
 
 @Suite struct `The notifier's commits` {
-    @Test func `keep within bytes and writes, and part nothing that belongs together`() async throws
+    @Test func `stay within the byte and write limits, and never split related changes`()
+        async throws
     {
         let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
@@ -88,7 +89,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { $0.map(\.count) } == [1_000, 103, 3])
     }
 
-    @Test func `shrink for a store that takes less, and lose nothing`() async throws {
+    @Test func `shrink for a store with a lower limit, and lose nothing`() async throws {
         let narrow = SizeLimitedStore(bytes: 50_000)
         var committer = try await narrow.committer()
         let keys = (0..<100).map { "k\($0)" }
@@ -97,7 +98,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { Array($0.joined()) } == keys)
     }
 
-    @Test func `set aside what is too large alone, say so, and go on`() async throws {
+    @Test func `set aside an oversized change, report it, and continue`() async throws {
         let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var long = change("whole", bytes: 2 << 20)
@@ -113,7 +114,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(troubles.map(\.tenant) == ["mill", "shop"])
     }
 
-    @Test func `move the place in the events only with the last of their changes`() async throws {
+    @Test func `advance the event position only with the last of their changes`() async throws {
         let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var place = committer.record.checkpoint
@@ -125,7 +126,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(try await narrow.record().checkpoint == place)
     }
 
-    @Test func `outlast a full store and a lost answer, and are made once`() async throws {
+    @Test func `survive a full store and a lost response, and are applied once`() async throws {
         let narrow = SizeLimitedStore()
         narrow.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
         var committer = try await narrow.committer()
@@ -134,7 +135,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { $0 } == [["k"]])
     }
 
-    @Test func `end once another notifier has begun`() async throws {
+    @Test func `stop once another notifier has taken over`() async throws {
         let narrow = SizeLimitedStore()
         var former = try await narrow.committer()
         var next = try await narrow.committer()
@@ -144,7 +145,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(try await narrow.store.ledger("k") == nil)
     }
 
-    @Test func `carry the paces of the slow channels, however many are fast`() async throws {
+    @Test func `include the rate state of slow channels, however many are fast`() async throws {
         let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))

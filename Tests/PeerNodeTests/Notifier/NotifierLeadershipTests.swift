@@ -10,16 +10,16 @@ import Vocabulary
 @testable import Operations
 
 /// What these are to catch: a fleet that one node can silence, and one that never rests.
-@Suite struct `The notifier's office` {
+@Suite struct `The notifier's leadership` {
     @Test
-    func `costs an idle cluster less than a wake a second, and all but three nodes one question`() {
+    func `costs an idle cluster under a wake-up a second, and all but three nodes one read`() {
         let fixture = NotifierFixture(nodes: 6, policy: ["when": "failed"])
         fixture.pass(seconds: 600)
         #expect(fixture.wakes.count == 6 && fixture.wakes.values.allSatisfy { $0 < 310 })
         #expect(fixture.questions.values.sorted().prefix(3) == [1, 1, 1])
     }
 
-    @Test func `keeps the list without any channel or policy`() {
+    @Test func `maintains the problem list without any channel or policy`() {
         let fixture = NotifierFixture(channels: [:], policy: nil)
         fixture.end(.failed)
         fixture.pass(seconds: 1)
@@ -29,7 +29,7 @@ import Vocabulary
         #expect(fixture.ledger.count == 1)
     }
 
-    @Test func `goes to another node if a try fails by this one's own fault`() {
+    @Test func `moves to another node if a send fails for a local reason`() {
         let fixture = NotifierFixture(nodes: 3, policy: ["when": "failed"])
         fixture.pass(seconds: 3)
         let unable = fixture.notifier
@@ -41,7 +41,7 @@ import Vocabulary
         #expect(fixture.arrived.map { $0.node == unable } == [false] && fixture.notifier != unable)
     }
 
-    @Test func `is handed on again at once by a node that has had to come back`() throws {
+    @Test func `is handed over again at once by a node that had to take it back`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.pass(seconds: 3)
         let closed = fixture.notifier
@@ -63,7 +63,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.alert?.subject) == ["a", "b"])
     }
 
-    @Test func `goes back and forth between two nodes that each reach one channel`() {
+    @Test func `alternates between two nodes that each reach one channel`() {
         let channels = ["hook": "webhook", "other": "webhook"]
         let fixture = NotifierFixture(nodes: 2, channels: channels, policy: ["when": "failed"])
         fixture.add(.policy, "second", ["when": "failed", "channel": "other"])
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(fixture.requests.count == tries)
     }
 
-    @Test func `is not offered over and over to a node that does not take it`() throws {
+    @Test func `is not offered repeatedly to a node that does not take it`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.stalled = ["n2"]
         fixture.members[0].tags = ["courier": "no"]
@@ -93,7 +93,7 @@ import Vocabulary
     }
 
     @Test
-    func `still moves for one tenant when another has a hundred channels that nobody reaches`() {
+    func `still moves for one tenant when another has a hundred unreachable channels`() {
         var record = NotifierRecord(nil)
         record.node = "n1"
         let channel = { ObjectKey(tenant: $0, kind: .channel, name: $1) }
@@ -120,7 +120,7 @@ import Vocabulary
         #expect(standbys.count == 3 && fixture.arrived.count == 1)
     }
 
-    @Test func `tells of the store beside a notifier of release 0.2.0`() {
+    @Test func `reports a store outage alongside a notifier of release 0.2.0`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"])
         var election = LeaderElection(NodeName("n1"))
         election.rank(fixture.members)
@@ -136,7 +136,8 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false], [true, false])
-    func `has one node tell of the store while sessions lapse`(hasOld: Bool, isReadable: Bool) {
+    func `has one node report a store outage while sessions expire`(hasOld: Bool, isReadable: Bool)
+    {
         var members = NotifierFixture(nodes: 5, policy: ["when": "store-trouble"]).members
         func reportingNodes() -> [NodeName] {
             members.filter { member in
@@ -157,7 +158,7 @@ import Vocabulary
         }
     }
 
-    @Test func `leaves to a first node of release 0.2.0 only what that notices`() {
+    @Test func `leaves to a first node of release 0.2.0 only what that release detects`() {
         var members = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"]).members
         var election = LeaderElection(members[0].name)
         election.rank(members)
@@ -170,7 +171,7 @@ import Vocabulary
         )
     }
 
-    @Test func `floods nobody with a store that is away every seven minutes`() {
+    @Test func `causes no alert storm when the store is down every seven minutes`() {
         let fixture = NotifierFixture(policy: ["when": "store-trouble"])
         fixture.pass(seconds: 3)
         for _ in 0..<8 {
@@ -184,7 +185,7 @@ import Vocabulary
         )
     }
 
-    @Test func `does not go round for ever where no node can send`() {
+    @Test func `does not rotate for ever if no node can send`() {
         let fixture = NotifierFixture(nodes: 3, policy: ["when": "failed"])
         fixture.answer = { _, _ in .hostFailure(.later, "no route") }
         fixture.end(.failed)
@@ -194,7 +195,7 @@ import Vocabulary
         #expect(fixture.incidents.contains { $0.topic.kind == .channelTrouble })
     }
 
-    @Test func `is taken again at once after its record was changed, and refuses nothing`() {
+    @Test func `is reacquired at once after its record was changed, and refuses nothing`() {
         let fixture = NotifierFixture(channels: ["hook": "slack"], policy: ["when": "failed"])
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 1)
@@ -205,7 +206,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.title) == ["2 FAILED"])
     }
 
-    @Test func `is left by a node that is to be no notifier, unless it is the last`() throws {
+    @Test func `is given up by a node that should not be notifier, unless it is the last`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: nil)
         fixture.pass(seconds: 3)
         let first = fixture.notifier
@@ -220,7 +221,7 @@ import Vocabulary
     }
 
     @Test
-    func `is taken from a node that has a session and does nothing, which then sends nothing`() {
+    func `is taken from a stalled node with a session, which then sends nothing`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.pass(seconds: 3)
         let former = fixture.notifier
@@ -236,7 +237,7 @@ import Vocabulary
         #expect(request.deadline?.sinceBoot == .seconds(request.second + 10))
     }
 
-    @Test func `calls a store that was away twice well after five minutes`() {
+    @Test func `reports a store that was down twice as recovered after five minutes`() {
         let fixture = NotifierFixture(policy: ["when": "store-trouble"])
         for calm in [1_200, 310] {
             fixture.pass(seconds: 3)
@@ -248,7 +249,7 @@ import Vocabulary
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["STOR", "RECO", "UNST", "RECO"])
     }
 
-    @Test func `tells of the store from the node that reaches the channel`() {
+    @Test func `reports a store outage from the node that reaches the channel`() {
         let fixture = NotifierFixture(nodes: 3, policy: ["when": ["failed", "store-trouble"]])
         fixture.pass(seconds: 3)
         for unable in ["n1", "n2", "n3"] {
@@ -281,8 +282,7 @@ import Vocabulary
         #expect(fixture.arrived.count == (isAlone ? 11 : 1))
     }
 
-    @Test func `tells of a node without a session once, and not when the store has just come back`()
-    {
+    @Test func `reports a node without a session once, but not just after a store outage`() {
         let kinds: Value = ["session-lost", "ends-late", "list-diverged"]
         let fixture = NotifierFixture(nodes: 2, policy: ["when": kinds])
         for seconds in [6, 60] {
@@ -295,7 +295,7 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `tells of a store that is away or full, once, whoever is the notifier`(isFull: Bool) {
+    func `reports an unavailable or full store once, whichever node is the notifier`(isFull: Bool) {
         for notifier in ["n1", "n2", "n3"] {
             let fixture = NotifierFixture(nodes: 3, policy: ["when": "store-trouble"])
             fixture.stalled = Set(["n1", "n2", "n3"]).subtracting([notifier])
@@ -318,7 +318,7 @@ import Vocabulary
 }
 
 /// What these are to catch: work that is not done while nothing happens.
-@Suite struct `A patrol` {
+@Suite struct `A health scan` {
     private func fixture(
         _ policy: Value?,
         job spec: JobSpec = NotifierFixture.job,
@@ -363,13 +363,13 @@ import Vocabulary
     }
 
     @Test(arguments: [Cause.schedule, .manual(by: "ada"), .retry(of: RunID("R")), .after, .queued])
-    func `finds a start late, whatever it waits for`(cause: Cause) {
+    func `reports a late start, whatever it waits for`(cause: Cause) {
         let fixture = fixture(["when": "late", "late_by": "5s"]) { [cause] }
         fixture.pass(seconds: 10)
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.late])
     }
 
-    @Test func `finds one late after a quarter of an hour without a policy, and no backfill`() {
+    @Test func `reports a late start after 15 minutes without a policy, but no backfill`() {
         var causes = [Cause.backfill(by: "ada"), .shard(on: nil)]
         let fixture = fixture(nil) { causes }
         fixture.pass(seconds: 1_000)
@@ -380,8 +380,9 @@ import Vocabulary
     }
 
     @Test(arguments: [Incident.Ending.ended, .paused, .recovered])
-    func `tells of a job without a node once, and calls the end what it is`(ending: Incident.Ending)
-    {
+    func `reports a job without a node once, and describes the end accurately`(
+        ending: Incident.Ending
+    ) {
         var spec = NotifierFixture.job
         spec.selector.tags = ["room": "cellar"]
         var causes = [Cause.after]
@@ -407,7 +408,7 @@ import Vocabulary
     }
 
     @Test(arguments: [4, 20])
-    func `counts the lack of a node from when the node went`(secondsAway: Int) {
+    func `counts the lack of a node from when the node was lost`(secondsAway: Int) {
         var spec = NotifierFixture.job
         spec.selector.tags = ["room": "cellar"]
         let fixture = fixture(["when": "no-node"], job: spec) { [.queued] }
@@ -418,7 +419,7 @@ import Vocabulary
         #expect(fixture.incidents.map(\.topic.kind) == (secondsAway > 10 ? [.noNode] : []))
     }
 
-    @Test func `tells of an app without workers after a minute, and not of each of its jobs`() {
+    @Test func `reports an app without workers after a minute, not each of its jobs`() {
         let spec = JobSpec(task: .worker(WorkerTask(app: "billing", handler: "pay")))
         var causes = [Cause.schedule]
         let fixture = fixture(["when": ["no-worker", "no-node"]], job: spec) { causes }
@@ -438,7 +439,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.title) == titles)
     }
 
-    @Test func `tells of a silent runner by another node, and not of the jobs that it stops`() {
+    @Test func `reports an unresponsive runner from another node, not the jobs that it blocks`() {
         var spec = NotifierFixture.job
         spec.selector.nodes = [NodeName("n1")]
         let fixture = fixture(["when": ["runner-silent", "no-node"]], job: spec, nodes: 2) {
@@ -455,7 +456,7 @@ import Vocabulary
         #expect(fixture.requests.first?.message.document.text.contains("rota status") == true)
     }
 
-    @Test func `lists an approval that waits, and a long run only by a policy's measure`() {
+    @Test func `lists a waiting approval, and a long run only by a policy's threshold`() {
         for policy in [nil, ["when": "too-long", "longer_than": "5s"]] as [Value?] {
             let fixture = NotifierFixture(policy: policy)
             var run = fixture.run(.open)
@@ -478,7 +479,7 @@ import Vocabulary
         }
     }
 
-    @Test func `that fails holds up no failure, and is in the list once that has lasted`() {
+    @Test func `that fails delays no failure alert, and is listed if it keeps failing`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.scanError = "no such table"
         fixture.end(.failed)
@@ -518,7 +519,7 @@ import Vocabulary
         #expect(told.last?.document.text.contains("Missed alerts are not sent") == true)
     }
 
-    @Test func `says nothing of the run of a deleted job`() {
+    @Test func `does not report the run of a deleted job`() {
         let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
         var snapshot = ScanSnapshot()
         snapshot.runs = [(fixture.run(.open), nil)]
@@ -527,7 +528,7 @@ import Vocabulary
         #expect(fixture.requests.isEmpty)
     }
 
-    @Test func `follows the run that is too long now, in a job that keeps being so`() {
+    @Test func `tracks the current overlong run of a job that keeps running too long`() {
         let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
         for state in [RunState.succeeded, .succeeded, .timedOut] {
             var snapshot = ScanSnapshot()
@@ -544,7 +545,7 @@ import Vocabulary
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["TOO ", "RECO", "UNST", "CLOS"])
     }
 
-    @Test func `finds a failure of which no event has told, and tells it once`() {
+    @Test func `finds a failure that had no event, and reports it once`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         var snapshot = ScanSnapshot()
         snapshot.failures = [

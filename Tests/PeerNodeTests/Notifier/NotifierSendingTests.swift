@@ -47,7 +47,7 @@ import Vocabulary
         #expect(NotifierRecord(fixture.ledger[MessageKeys.notifier]).handOvers.isEmpty)
     }
 
-    @Test func `is written anew when it has grown old, for as long as it is true`() {
+    @Test func `is rewritten when it gets old, for as long as it is true`() {
         let fixture = NotifierFixture(channels: ["hook": "twilio-call"], policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.later, "503") }
         fixture.end(.failed)
@@ -57,7 +57,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.title) == ["FAILED etl: exit 1"])
     }
 
-    @Test func `goes at once when its channel takes anything`() {
+    @Test func `is sent at once when its channel accepts any message`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.later, "503") }
         fixture.end(.failed)
@@ -68,7 +68,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.job) == ["newer", "etl"])
     }
 
-    @Test func `that is refused goes on to the next level, however often its job fails`() {
+    @Test func `that is refused escalates to the next level, however often its job fails`() {
         let fixture = NotifierFixture(channels: channels, policy: escalating)
         fixture.answer = { message, _ in
             Attempt(message.address.channel == "hook" ? .refused : .sent, "")
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(fixture.arrived.first?.second == 0)
     }
 
-    @Test func `that was refused is given up with its incident, and no end is told`() {
+    @Test func `that was refused is dropped with its incident, and no recovery is sent`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.refused, "404") }
         fixture.end(.failed)
@@ -92,7 +92,7 @@ import Vocabulary
         #expect(fixture.requests.count == 1)
     }
 
-    @Test func `that nobody has answered goes to the next level, and is called twice more`() {
+    @Test func `that is not answered escalates, and the call is repeated twice`() {
         let fixture = NotifierFixture(
             channels: ["hook": "twilio-call", "pager": "pagerduty"],
             policy: escalating
@@ -109,7 +109,7 @@ import Vocabulary
         #expect(channels.sorted() == ["hook", "hook", "hook", "pager"])
     }
 
-    @Test func `stays taken on when the notifier stores what a master has shown`() {
+    @Test func `stays acknowledged when the notifier stores what a master has shown`() {
         let topic = Incident.Topic(.noNode, "etl", in: "default")
         let time = { NotifierFixture.beginning.advanced(by: .seconds($0 as Int)) }
         var taken = Silence(
@@ -124,7 +124,7 @@ import Vocabulary
         #expect(stored.map { taken.covers($0, at: time(100)) } == [true, false])
     }
 
-    @Test func `comes before its end also where a notifier of an earlier release has written it`() {
+    @Test func `precedes its recovery even if a notifier of an earlier release wrote it`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.later, "503") }
         fixture.pass(seconds: 3)
@@ -146,7 +146,7 @@ import Vocabulary
     }
 
     @Test(arguments: [1, 2])
-    func `is not left out for a cause that nobody hears of`(after: Int) {
+    func `is not suppressed for a cause that is reported to nobody`(after: Int) {
         let fixture = NotifierFixture(policy: [
             "when": ["failed", "not-started"], "after": .of(after),
         ])
@@ -168,7 +168,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.job) == [after == 1 ? "sync" : "pay"])
     }
 
-    @Test func `is not left out for a node that is back too soon to be told of`() {
+    @Test func `is not suppressed for a node that returns too soon to be reported`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": ["lost", "node-down"]])
         fixture.stalled = ["n2"]
         fixture.pass(seconds: 10)
@@ -182,7 +182,7 @@ import Vocabulary
         #expect(fixture.arrived.first?.message.alert?.kind == .lost)
     }
 
-    @Test func `is not left out for a node that is silenced`() {
+    @Test func `is not suppressed for a node that is silenced`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": ["lost", "node-down"]])
         var silence = Silence(subject: "n2")
         silence.tenant = "default"
@@ -195,7 +195,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.lost])
     }
 
-    @Test func `is not kept back by an end that is refused`() {
+    @Test func `is not blocked by a refused recovery message`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.answer = { message, _ in Attempt(message.isFiringAlert ? .sent : .refused, "") }
         for state in [RunState.failed, .succeeded, .failed] {
@@ -206,7 +206,8 @@ import Vocabulary
     }
 
     @Test(arguments: [("webhook", 399), ("pagerduty", 399), ("pagerduty", 500)])
-    func `does not displace the end before it, which was refused`(type: String, fixed: Int) {
+    func `does not displace an earlier recovery message that was refused`(type: String, fixed: Int)
+    {
         let fixture = NotifierFixture(channels: ["hook": type], policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] message, _ in
             Attempt(message.isFiringAlert || fixture.second > fixed ? .sent : .refused, "")
@@ -221,7 +222,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["webhook", "slack"])
-    func `that never arrives leaves the refused end before it to be sent`(type: String) {
+    func `that never arrives leaves an earlier refused recovery message to be sent`(type: String) {
         let fixture = NotifierFixture(channels: ["hook": type], policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] _, _ in
             Attempt((100..<1_500).contains(fixture.second) ? .refused : .sent, "")
@@ -234,7 +235,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, false])
     }
 
-    @Test func `that has overtaken a refused end is the last word`() {
+    @Test func `that has overtaken a refused recovery message is the last one sent`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] message, _ in
             Attempt(message.isFiringAlert || fixture.second > 500 ? .sent : .refused, "")
@@ -249,7 +250,7 @@ import Vocabulary
         #expect(tries.count { String(decoding: $0, as: UTF8.self).contains(#""sent""#) } == 2)
     }
 
-    @Test func `that a channel refuses puts the channel in the list, and others hear of that`() {
+    @Test func `that a channel refuses lists the channel as a problem, and notifies others`() {
         let fixture = NotifierFixture(
             channels: channels,
             policy: ["when": ["failed", "channel-trouble"]]
@@ -268,7 +269,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.title) == [trouble, "FAILED etl: exit 1", "RECOVERED hook"])
     }
 
-    @Test func `goes to the channel's own address for an owner who is none`() {
+    @Test func `goes to the channel's own address if the owner is not a valid recipient`() {
         let fixture = NotifierFixture(
             channels: ["hook": "mail"],
             policy: ["when": "failed", "to": "{{owner}}"]
@@ -306,7 +307,7 @@ import Vocabulary
         #expect(Set(digest.links.dropFirst().map(\.value)) == Set(pages))
     }
 
-    @Test func `leads from a digest of many to the console, and says how to take one on`() throws {
+    @Test func `in a large digest links to the console, and says how to acknowledge it`() throws {
         let fixture = NotifierFixture(channels: ["hook": "telegram"], policy: ["when": "failed"])
         var master = NotifierFixture.member("m1", .master)
         master.tags = AlertOrigin(name: "prod", console: "https://rota.example").tags
@@ -319,7 +320,7 @@ import Vocabulary
     }
 
     @Test(arguments: [1, 6])
-    func `calls no job recovered that starts again and still fails`(count: Int) throws {
+    func `does not report recovery for a job that starts again and still fails`(count: Int) throws {
         let fixture = NotifierFixture(
             channels: ["hook": "slack"],
             policy: ["when": ["failed", "not-started"]]
@@ -336,7 +337,7 @@ import Vocabulary
         #expect((last.title + last.text).contains("(was NOT STARTED, still FAILED)"))
     }
 
-    @Test func `is sent to Alertmanager every minute, taken on or not, and stored once`() {
+    @Test func `is sent to Alertmanager every minute, acknowledged or not, and stored once`() {
         let fixture = NotifierFixture(
             channels: ["hook": "alertmanager"],
             policy: ["when": "failed"]
@@ -389,7 +390,7 @@ import Vocabulary
 }
 
 /// What these are to catch: people who learn to look away.
-@Suite struct `Nobody is flooded` {
+@Suite struct `No alert storm is caused` {
     @Test(arguments: ["webhook", "pagerduty", "slack", "mail", "twilio-sms", "twilio-call"])
     func `by a job that fails every other second for ten minutes`(type: String) {
         let fixture = NotifierFixture(channels: ["hook": type], policy: ["when": "failed"])
@@ -432,7 +433,7 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `by a call about what is over or taken on`(isOver: Bool) {
+    func `by a call about an incident that is over or acknowledged`(isOver: Bool) {
         let fixture = NotifierFixture(channels: ["hook": "twilio-call"], policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.later, "503") }
         fixture.end(.failed)
@@ -458,7 +459,7 @@ import Vocabulary
         #expect(fixture.arrived.last?.message.address.recipient == "bob")
     }
 
-    @Test func `by the runs of a dead node, until that is back and they still stand badly`() {
+    @Test func `by the runs of a dead node, until it is back and the jobs still fail`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": ["lost", "node-down"]])
         fixture.stalled = ["n2"]
         for number in 0..<12 { fixture.end(.lost, of: "job\(number)") }
@@ -492,7 +493,7 @@ import Vocabulary
     }
 
     @Test(arguments: [8, 14])
-    func `by a node that only starts again`(seconds: Int) {
+    func `by a node that only restarts`(seconds: Int) {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "node-down"])
         fixture.stalled = ["n2"]
         fixture.members[1].version.state = .failed
@@ -502,7 +503,7 @@ import Vocabulary
         #expect(fixture.arrived.count == (seconds < 10 ? 0 : 2))
     }
 
-    @Test func `by a job that an outage has hit for the second time, and that is well again`() {
+    @Test func `by a job that a second outage has hit, and that has recovered`() {
         let fixture = NotifierFixture(policy: ["when": ["not-started", "store-trouble"]])
         for _ in 0..<2 {
             fixture.pass(seconds: 5)
@@ -559,7 +560,7 @@ import Vocabulary
         #expect(fixture.arrived.map(\.title).dropFirst() == ["CLOSED n2 (was NODE DOWN)"])
     }
 
-    @Test func `by what was missed while the store was away`() {
+    @Test func `by runs that were missed during a store outage`() {
         let fixture = NotifierFixture(policy: ["when": ["not-started", "store-trouble"]])
         fixture.pass(seconds: 5)
         fixture.isStoreAway = true

@@ -65,7 +65,7 @@ import Vocabulary
         #expect(alerts.incidents.values.filter { $0.closed != nil }.map(\.ending) == [.deleted])
     }
 
-    @Test func `is neither a queue that moves, nor what an outage has held up`() {
+    @Test func `excludes a queue that advances, and work that an outage has delayed`() {
         addObligation {
             .start(
                 RunKey(job: UID("etl"), scheduledTime: Instant(unixSeconds: $0.unixSeconds / 30))
@@ -150,7 +150,7 @@ import Vocabulary
         #expect(names.allSatisfy { "\(fixture.incidents)".contains($0) })
     }
 
-    @Test func `is looked for once at each scheduled time, the oldest first`() {
+    @Test func `is checked once for each scheduled time, the oldest first`() {
         func time(_ seconds: Int) -> Instant { fixture.now.advanced(by: .seconds(seconds)) }
         let run = fixture.run(.open)
         var upcoming = UpcomingTimes()
@@ -167,7 +167,7 @@ import Vocabulary
         #expect((1...3).map { _ in upcoming.takeOutdated(limit: 2).count } == [2, 1, 0])
     }
 
-    @Test func `is every wait but those that were asked for`() {
+    @Test func `includes every wait except intended ones`() {
         let run = fixture.run(.open)
         let table: [(cause: Cause, isRunning: Bool, hasFreeSlot: Bool, isExcused: Bool)] = [
             (.after, false, true, false), (.after, false, false, false),
@@ -199,7 +199,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is put down to the store once no node has had a session for a while`() {
+    @Test func `is attributed to the store once no node has had a session for a while`() {
         var health = StoreHealth()
         let rounds: [Set<String>] = [[], ["n2"], [], [], ["n2"]]
         let isTroubled = rounds.map { living in

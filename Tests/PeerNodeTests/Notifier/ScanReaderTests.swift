@@ -115,7 +115,7 @@ import Vocabulary
         )
     }
 
-    @Test func `looks out of turn at a job that was saved, or whose run was given back`()
+    @Test func `scans a job early if it was saved, or its run was given back`()
         async throws
     {
         try await save((0..<2 * HealthScan.pageSize).map { "job-\($0)" } + ["z-quiet"])
@@ -144,7 +144,7 @@ import Vocabulary
         )
     }
 
-    @Test func `plans one look at a job for when its ping can be missing`() async throws {
+    @Test func `schedules one scan of a job for when its ping becomes overdue`() async throws {
         try await save(["watched"], ["ping": ["period": "1d", "grace": "5m"]])
         var upcoming = UpcomingTimes()
         let start = SystemClock.wall

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import Notifier
 @testable import PeerNode
 
-@Suite struct `The trouble of timers` {
+@Suite struct `A timer incident` {
     private static let now = Instant(unixSeconds: 1_800_000_000)
     private var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
 
@@ -41,7 +41,7 @@ import Vocabulary
         #expect(code([.waiting: 600], of: paused.resumed(at: ago(60))) == "timers-late")
     }
 
-    @Test func `is no wait for a rate, until the rate would allow a start`() {
+    @Test func `is not a wait for a rate, until the rate would allow a start`() {
         var timers = TimerSummary.Job()
         timers.oldest = [.waiting: ago(600)]
         let found = [-5, 59, 60].map {

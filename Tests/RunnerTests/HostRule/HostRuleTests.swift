@@ -28,7 +28,7 @@ import Vocabulary
         }
     }
 
-    @Test func `without a rule tasks run as the node's own user and nobody else`() {
+    @Test func `without a rule tasks run only as the node's own user`() {
         let rule = HostRule()
         #expect(refusal(rule) == nil)
         #expect(refusal(rule, own: "root") == nil)
@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what could hide a rule from its reader is refused`() throws {
+    @Test func `text that could hide a rule from its reader is refused`() throws {
         for (text, expected) in [
             ("# ours\ruser backup", "this line contains the invisible character U+000D"),
             ("# ours\u{2028}user backup", "this line contains the invisible character U+2028"),
@@ -73,7 +73,7 @@ import Vocabulary
         #expect(try rule("#\u{A0}für die Nacht 👩‍🔬\nuser backup").users == ["backup"])
     }
 
-    @Test func `only listed programs start, a shell is one of them`() throws {
+    @Test func `only listed programs start, and a shell counts as a program`() throws {
         let rule = try rule("program /usr/bin/rsync /opt/jobs/\n")
         #expect(refusal(rule, program: ["/usr/bin/rsync", "-a"]) == nil)
         #expect(refusal(rule, program: ["/opt/jobs/deep/nightly"]) == nil)
@@ -94,7 +94,7 @@ import Vocabulary
         #expect(refusal(shells) { $0.shell = "/bin/bash" } != nil)
     }
 
-    @Test func `no variable brings other code into a listed program`() throws {
+    @Test func `no variable can load other code into a listed program`() throws {
         let rule = try rule("program /bin/sh\n")
         for name in [
             "LD_PRELOAD", "LD_LIBRARY_PATH", "BASH_ENV", "ENV", "GLIBC_TUNABLES", "PATH",
@@ -120,7 +120,7 @@ import Vocabulary
         #expect(throws: Never.self) { try rule.permit(task, secrets: ["DB"], own: "rota") }
     }
 
-    @Test func `a task works in listed folders and says so`() throws {
+    @Test func `a task works only in listed folders, and a refusal says so`() throws {
         let rule = try rule("directory /srv/ /var/lib/jobs\n")
         for folder in ["/srv", "/srv/a/b", "/var/lib/jobs"] {
             #expect(refusal(rule) { $0.directory = folder } == nil)
@@ -172,8 +172,10 @@ import Vocabulary
         ("", true), ("program /bin/sh", false), ("program /bin/sh\njob-files yes", true),
         ("job-files no", false),
     ])
-    func `a job's files need a line where programs are named`(text: String, isAllowed: Bool) throws
-    {
+    func `a job's files need their own permission if programs are listed`(
+        text: String,
+        isAllowed: Bool
+    ) throws {
         let rule = try rule(text)
         let said = refusal(rule) { $0.files = [TaskFile(name: ".gitconfig", text: "")] }
         #expect((said == nil) == isAllowed)
@@ -186,7 +188,7 @@ import Vocabulary
         #expect(try !rule("new-privileges no").allowsNewPrivileges)
     }
 
-    @Test func `what cannot be understood is named with its line, and allows nothing`() {
+    @Test func `an invalid entry is reported with its line, and allows nothing`() {
         for (text, words) in [
             (
                 "\n# users\nusr backup",
@@ -238,7 +240,7 @@ import Vocabulary
         }
     }
 
-    @Test(.tags(.randomized)) func `no text is a trap`() {
+    @Test(.tags(.randomized)) func `no input causes a trap`() {
         var random = SeededGenerator(seed: 5)
         let words = ["user", "program", "/", "limit", "memory", "1GB", "\n", "#", "nice", "\u{0}"]
         var refused = 0
@@ -251,7 +253,7 @@ import Vocabulary
 }
 
 @Suite(.tags(.integration)) struct HostRuleFileTests {
-    @Test func `a rule that was named must be there`() throws {
+    @Test func `a rule file that was named must exist`() throws {
         var host = RunnerHost()
         host.rulePath = path
         let error = #expect(throws: HostRuleError.self) { try host.readRule() }
@@ -310,7 +312,7 @@ import Vocabulary
         #expect(problem()?.contains("the file is owned by user 65534") == true)
     }
 
-    @Test func `what is no rule is refused whole`() throws {
+    @Test func `a file that is not a rule is refused whole`() throws {
         defer { try? FileManager.default.removeItem(atPath: path) }
         try write(String(repeating: "#", count: HostRuleReader.limit + 1))
         #expect(problem() != nil)

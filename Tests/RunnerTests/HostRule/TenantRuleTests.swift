@@ -54,7 +54,7 @@ import Vocabulary
         }
     }
 
-    @Test func `changes nothing where it says nothing of them`() throws {
+    @Test func `changes nothing if it does not mention tenants`() throws {
         let names = ["all/common", "all/shop/key", "all/bank/key"]
         #expect(try readable(names, by: "shop", at: host("user backup")) == names)
         #expect(try user(nil, of: "shop", under: "") == "everybody")
@@ -94,7 +94,7 @@ import Vocabulary
         #expect(try readable(names, by: "lab", at: host) == [])
     }
 
-    @Test func `does not tell which files another tenant has`() throws {
+    @Test func `does not reveal which files another tenant has`() throws {
         let secrets = try host("tenant bank secrets ~/all/bank").serving("shop").secrets
         for name in ["all/bank/key", "all/bank/none"] {
             let path = folder.path(name)
@@ -156,7 +156,8 @@ import Vocabulary
         )
     }
 
-    @Test func `stands while its file is being saved, and goes once that stays empty`() throws {
+    @Test func `stays in force while its file is being saved, and ends if that stays empty`() throws
+    {
         let memory = HostRuleCache()
         let walled = try rule("tenant shop user clerk")
         func steady(_ found: HostRule, at seconds: Int) -> HostRule {
@@ -206,7 +207,7 @@ import Vocabulary
     private static let both = ["bank", "shop"]
     private static let sharedFolder = HostRule.Gap.sharedFolder("/etc/rota/secrets", tenants: both)
 
-    @Test func `leaves users and data sources the names of its new words`() throws {
+    @Test func `still allows users and data sources that are named like its new keywords`() throws {
         #expect(try rule("user tenant serve backup").users == ["tenant", "serve", "backup"])
         #expect(try rule("serve database limit shop").served.contains("limit"))
     }
