@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 import Workers
 
-/// Nodes read and answer workers by hand; the payloads have to say the same.
+/// Nodes parse and encode worker messages without these payload types, so both must agree.
 @Suite struct `The description of the worker protocol` {
     private let start = MonotonicInstant(sinceBoot: .zero)
 

@@ -1,4 +1,4 @@
-// What has been listed and told, beside what has happened.
+// Compares the listed problems and the sent alerts with what really happened.
 
 internal import StoreFixtures
 import Notifier
@@ -6,9 +6,9 @@ internal import LockLease
 internal import Messages
 internal import Vocabulary
 
-/// Works out from the records of runs when each job stood badly, without the product's rules.
+/// Derives from run records when each job was failing, without using the product's rules.
 struct AlertChecker {
-    /// A stretch in which a job stood badly.
+    /// A period in which a job was failing.
     private struct FailingPeriod {
         let from: Instant
         var until: Instant?
@@ -16,7 +16,8 @@ struct AlertChecker {
         var run: RunRecord
     }
 
-    /// After so long in a calm world everything has been told: an alert waits five minutes at most.
+    /// The time without faults after which every alert has been sent: one waits five minutes at
+    /// most.
     static let settlingTime = Int64.minutes(7)
 
     private let alerting: Alerting
@@ -67,7 +68,7 @@ struct AlertChecker {
         failingPeriods[topic] = (failingPeriods[topic]?.dropLast() ?? []) + [failingPeriod]
     }
 
-    /// Ends the spell that consists of nothing but the loss of `run`, which had another outcome.
+    /// Ends the failing period that consists only of the loss of `run`, which had another outcome.
     private mutating func withdrawLoss(of run: RunRecord) {
         let topic = run.topic(.lost)
         guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil,
@@ -99,7 +100,8 @@ struct AlertChecker {
         }
     }
 
-    /// In a calm world: the list has exactly what is wrong, and the hook's last word is true.
+    /// Without faults, the list has exactly the real problems, and the webhook's last message is
+    /// true.
     func checkStanding(isHealed: Bool = false) {
         let now = world.now
         let since = now - Self.settlingTime
@@ -159,7 +161,7 @@ struct AlertChecker {
         }
     }
 
-    /// Whether the end of an incident is being told at this moment.
+    /// Whether the end of an incident is being sent at this moment.
     private func isClosing(_ topic: Incident.Topic) -> Bool {
         world.storedIncidents.contains { $0.topic == topic }
             || world.recoveredState.messages.contains {
@@ -230,7 +232,7 @@ struct AlertChecker {
         checkFloods()
     }
 
-    /// A new notifier does not know who has flapped, and may tell of one flip more.
+    /// A new notifier does not know which jobs have flapped, and may report one more state change.
     private func checkFloods() {
         var seen: Set<String> = []
         let firsts = hook.filter { $0.alert.kind == .failed && seen.insert($0.message.id).inserted }

@@ -1,4 +1,4 @@
-// The channels of a simulated cluster, and all that has reached them.
+// The alert channels of a simulated cluster, and the messages that have reached them.
 
 internal import StoreFixtures
 internal import Notifier
@@ -6,7 +6,7 @@ internal import LockLease
 internal import Messages
 internal import Vocabulary
 
-/// The world outside the notifiers: policies, providers with their weather, and the events.
+/// The environment of the notifiers: policies, providers with their faults, and events.
 final class Alerting {
     /// How a provider treats requests.
     enum ProviderState: CaseIterable {
@@ -23,7 +23,7 @@ final class Alerting {
         let message: Message
     }
 
-    /// It is told of each incident by itself, so the checks read this one.
+    /// It gets a separate message for each incident, so the checks read this channel.
     static let hook = "hook"
     private static let channels = [hook: "webhook", "chat": "slack", "phone": "twilio-call"]
 

@@ -1,4 +1,4 @@
-// Whether an edit was law from when its editor was told.
+// Checks that an edit was in force from the moment it was acknowledged.
 
 internal import Vocabulary
 

@@ -1,4 +1,4 @@
-// The rules of chains and parts, from the runs alone, without the store's steps.
+// Checks the rules of chains and shards from the runs alone, without the store's steps.
 
 internal import StoreFixtures
 internal import LockLease
@@ -22,7 +22,7 @@ extension Checker {
     }
 
     func checkFlows(_ rows: [UID: [RunRecord]]) {
-        // A store that went back has forgotten steps, and says so by other means.
+        // A store that was rolled back has lost steps, and reports that by other means.
         guard let graph = world.graph, evidence.rollbacks == 0, let first = graph.members["flow-0"]
         else { return }
         let waiting = model.waiting

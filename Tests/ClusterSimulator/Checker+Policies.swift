@@ -1,4 +1,4 @@
-// Whether skips and lateness have an excuse, and whether executions kept apart.
+// Checks that skips and lateness have a valid cause, and that executions did not overlap.
 
 internal import StoreFixtures
 internal import LockLease
@@ -62,12 +62,12 @@ extension Checker {
             return "the job holds when the store is away"
         }
         if reason == .misfire, specs.allSatisfy(\.isLimited) { return "all are to be caught up" }
-        // A node that was not well has won the time, and given it back.
+        // An unhealthy node won the scheduled time, and gave it back.
         if account.runs.contains(where: { $0.key.scheduledTime == target.instant && !$0.hasBegun })
         {
             return nil
         }
-        // Right after a change of the job its node may have had to look twice.
+        // Right after an edit of the job its node may have needed a second attempt.
         let isQuiet = !account.edits.contains {
             abs(world.time(of: target.instant) - $0.committedAt) < 30_000
         }
@@ -75,7 +75,7 @@ extension Checker {
         guard isQuiet, !wasPaused, evidence.isCalmForAll(at - 1_000, at + 10_000) else {
             return nil
         }
-        // One node that is well decides in time, whatever ails the others.
+        // One healthy node decides in time, whatever is wrong with the others.
         let well = eligible(target.spec).first {
             evidence.isCalm($0, at - 1_000, at + 10_000) && !isFull($0, at)
         }
@@ -102,9 +102,9 @@ extension Checker {
 
     // MARK: Punctuality (I16), and that all is caught up (I17)
 
-    /// How much later than due a verdict may come while one eligible node is well: the last in the
-    /// ranking waits three staggers and a random part, and what is measured stretches a stagger
-    /// from a quarter of a second to two.
+    /// How late a verdict may be while one eligible node is healthy: the last in the ranking waits
+    /// three staggers and a random part, and measured latency extends a stagger from a quarter of a
+    /// second to two.
     var bound: Int64 { world.setup.troubles.isEmpty ? 3_000 : 9_000 }
 
     func checkPunctuality(_ account: JobEvidence, _ targets: [Target]) {
@@ -155,8 +155,8 @@ extension Checker {
 
     // MARK: Executions (I9)
 
-    /// Executions of a job that forbids overlap lie apart in true time, unless the older one's node
-    /// was stopped or dead, or was cut off when somebody asked for the newer one.
+    /// Executions of a job that forbids overlap do not overlap in true time, unless the older one's
+    /// node was stopped or dead, or was partitioned when the newer one was requested.
     func checkOverlaps() {
         var byJob: [UID: [Evidence.Start]] = [:]
         for start in evidence.starts { byJob[start.key.job, default: []].append(start) }

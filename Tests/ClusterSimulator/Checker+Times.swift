@@ -1,4 +1,4 @@
-// When a job is due, by the words of docs/reference/details/schedules.md.
+// When a job is due, as specified in docs/reference/details/schedules.md.
 
 internal import Vocabulary
 

@@ -1,14 +1,14 @@
-// Reads the evidence when all is over: the history of edits, what tasks left, and the last dump.
+// The final checks, over the history of edits, the records of tasks, and the last store dump.
 
 internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The account of one scenario, worked out without the product's schedules or rules.
+/// Checks one scenario without using the product's schedules or rules.
 ///
-/// What is due is worked out by ``SlowCron`` from the edits in the order of their commits. Close to
-/// an edit's commit nobody can say what had to be: such instants may have a verdict or not.
+/// ``SlowCron`` computes the due times from the edits in commit order. Close to an edit's commit
+/// the expected result is ambiguous, so such times may or may not have a verdict.
 struct Checker {
     /// One instant of a job.
     struct Target {
@@ -19,7 +19,7 @@ struct Checker {
         let spec: JobSpec
     }
 
-    /// A stretch of a job's life under one edit.
+    /// The period in which one edit of a job is in force.
     private struct EditPeriod {
         let spec: JobSpec
         let pause: Pause?

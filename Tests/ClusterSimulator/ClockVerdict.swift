@@ -1,11 +1,11 @@
-// Whether a clock is one that a node has to keep out of the race for, by the true clocks.
+// Decides from the true clocks whether a node must stop claiming because of clock skew.
 
-/// The checks' own account of what design/scheduler.md promises, so that a node which keeps out
-/// without need has no excuse.
+/// An independent version of the rule in design/scheduler.md, so that a node which stops claiming
+/// without need is not excused.
 ///
-/// There is no margin: a node believes an offset only as far as it exceeds half the way there and
-/// back, so no offset that it measures is larger than the true one; and here, where ways take no
-/// time, each is the true one.
+/// There is no margin. A node counts an offset only as far as it exceeds half the round trip, so a
+/// measured offset is never larger than the true one. Here round trips take no time, so both are
+/// equal.
 struct ClockVerdict {
     /// Further than this from the middle clock a node keeps out.
     private static let limit: Int64 = 500

@@ -8,7 +8,7 @@ internal import PeerNode
 internal import Verdicts
 internal import Vocabulary
 
-/// A healthy cluster with more work than room, in which every wait is compared with the facts.
+/// A healthy cluster with more work than capacity, in which every diagnosis is checked.
 ///
 /// - D1: The store has just refused a start, and the diagnosis names a refusal that is true.
 /// - D2: A start that waits has a diagnosis, and that is true.
@@ -121,7 +121,7 @@ package struct DiagnosisScenario {
                 at: world.storeClock
             )
         }
-        // Following each of them until a node hears of it would take minutes.
+        // Tracking each of them until a node learns of it would take minutes.
         world.startWaits.noteReceived(of: world.store.model.waiting)
         world.master?.pendingStart("doomed")
     }

@@ -1,11 +1,11 @@
-// What tasks and the nemesis leave behind: true times, told by nobody who could be mistaken.
+// What tasks and the fault injector record, in true time and independently of the product.
 
 internal import StoreFixtures
 internal import LockLease
 internal import Runner
 internal import Vocabulary
 
-/// Something that must never be and was.
+/// A violated invariant.
 package struct Violation: Equatable, Sendable {
     /// Such as `I3`; the list is in contributing/simulation.md.
     package let invariant: String
@@ -42,13 +42,13 @@ final class Evidence {
     private var startPlaces: [RunID: Int] = [:]
     var tasks: [RunID: SimulatedTask] = [:]
     private var hosts: [Int: [SimulatedTask]] = [:]
-    /// The digest of what a node was about to run, and whether it stood still right before.
+    /// The digest of what a node was about to run, and whether it was paused right before.
     var bodies: [RunID: (digest: Digest, isStopped: Bool)] = [:]
     /// Records that pruning took out.
     private(set) var archived: [RunRecord] = []
     var isHealing = false
 
-    /// Troubles of the store, or of all.
+    /// Faults of the store, or of all nodes.
     private(set) var common: [TimeSpan] = []
     private var single: [Int: [TimeSpan]] = [:]
     /// Since when most clocks have been wrong alike.
@@ -118,20 +118,20 @@ final class Evidence {
         archived += before.filter { store.run($0.id) == nil }
     }
 
-    /// The store is as it was when `count` records had been pruned: the others are in it again, or
-    /// it has never heard of them.
+    /// Rolls back to when `count` records had been pruned: the others are in the store again, or
+    /// never existed there.
     func unarchive(downTo count: Int) { archived.removeLast(archived.count - count) }
 
     // MARK: Troubles
 
-    /// Takes note that `node` was in trouble; `nil`: all were.
+    /// Records a fault of `node`, or of all nodes if it is `nil`.
     func trouble(_ node: Int?, from: Int64, to: Int64) {
         let stretch = TimeSpan(from: from, to: to)
         guard let node else { return common.append(stretch) }
         single[node, default: []].append(stretch)
     }
 
-    /// Takes note of whether most clocks are wrong alike: a trouble of all.
+    /// Records whether most clocks are wrong in the same way, which counts as a fault of all nodes.
     func noteClockMajority(_ isMisled: Bool, at now: Int64, recovery: Int64) {
         if isMisled {
             misledSince = misledSince ?? now

@@ -1,11 +1,11 @@
-// What must hold at every moment, kept in books of its own beside the store's.
+// The invariants that must hold at every moment, tracked independently of the store.
 
 internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Looks at each call when the store has decided it, and at each start.
+/// Checks each call once the store has decided it, and each start.
 struct Inspector {
     /// A claimed run, as it was when it was claimed.
     struct Claimed {
@@ -35,7 +35,7 @@ struct Inspector {
         var begunAt: Int64
         /// The store's clock then.
         let storeClock: Instant
-        /// When the editor was told that it is done.
+        /// When the edit was acknowledged.
         var acknowledgedAt: Int64?
         var isAcknowledged: Bool { acknowledgedAt != nil }
         var isForgotten = false
@@ -146,7 +146,7 @@ struct Inspector {
         }
     }
 
-    /// The editor was told that it is done.
+    /// Records that the edit was acknowledged.
     mutating func acknowledged(_ uid: UID, _ revision: Revision, at time: Int64) {
         guard let place = edits[uid]?.lastIndex(where: { $0.revision == revision }) else { return }
         // The same commit again was acknowledged before.
@@ -414,7 +414,7 @@ struct Inspector {
 
     /// The store is as it was at `time`: what it has forgotten is put aside.
     ///
-    /// `isSilent`: Nobody was told of what is gone.
+    /// `isSilent`: None of the lost writes had been acknowledged.
     mutating func rolledBack(to time: Int64, isSilent: Bool, _ world: World) {
         if !isSilent { world.evidence.rollbacks += 1 }
         let model = world.store.model
@@ -443,7 +443,8 @@ struct Inspector {
             cursors[uid] = model.cursor(of: uid)
             moves[uid]?.removeAll { $0.at > time }
         }
-        // The last renewals are gone: either nobody was told of them, or everybody is of that.
+        // The last renewals are lost: either they were not acknowledged, or all nodes learn of the
+        // loss.
         for session in beats.keys { beats[session]?.removeAll { $0 > time } }
         known = known.filter { id in model.sessions.contains { $0.id == id } }
         // Another node may be given a forgotten number.

@@ -1,4 +1,4 @@
-// Orders work, and knows nothing but its orders and what tasks have done.
+// An independent observer that submits work, and sees only its requests and what tasks did.
 
 internal import StoreFixtures
 internal import LockLease
@@ -6,7 +6,7 @@ internal import Manifests
 internal import Runner
 internal import Vocabulary
 
-/// Keeps one piece of each kind of work ordered, and says which of them are overdue.
+/// Keeps one item of each kind of work pending, and reports which are overdue.
 final class Judge {
     /// Each is the name of a job.
     enum Work: String, CaseIterable {
@@ -90,7 +90,7 @@ final class Judge {
         owed[work] = work == .scheduled ? world.now + Self.period : nil
         // Some are left to succeed, since only a success ends the incident of a lost run.
         guard work == .killed, world.happens(70) else { return }
-        // Only the store tells the node of this order.
+        // The node learns of this order only from the store.
         let kill = KillOrder(
             run: order.grant.run,
             author: "judge",

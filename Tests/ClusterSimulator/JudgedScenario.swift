@@ -1,4 +1,4 @@
-// Whether "all is well" is true, while one fault lasts and after it is repaired.
+// Checks that the list of problems is correct while one fault lasts and after its repair.
 
 internal import StoreFixtures
 internal import LockLease
@@ -7,7 +7,7 @@ internal import Operations
 internal import Vocabulary
 import Notifier
 
-/// A cluster with notifiers under a ``Judge``, who compares the list of problems with the facts.
+/// A cluster with notifiers, in which a ``Judge`` compares the list of problems with the facts.
 package struct JudgedScenario {
     package struct Outcome {
         package var violations: [Violation] = []

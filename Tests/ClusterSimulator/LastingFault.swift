@@ -10,7 +10,7 @@ package struct LastingFault: Sendable, CustomStringConvertible {
 
     enum FailureMode: Sendable {
         case fails, hangs
-        /// It hangs where no monitor sees it, which stands for a cause that nobody has thought of.
+        /// It hangs where no monitor sees it, which models an unforeseen cause.
         case stalls
     }
 

@@ -1,6 +1,6 @@
-// Mistakes on purpose: if one of them goes unnoticed, the checks are too weak.
+// Deliberately injected bugs: if one of them goes undetected, the checks are too weak.
 
-/// A mistake that somebody could make; each lives in the simulated world, none in the product.
+/// A plausible bug, which is injected into the simulation and never into the product.
 package enum Mutant: String, CaseIterable, Sendable {
     /// The store takes a claim whose cursor lies behind its own.
     case cursorNotCompared = "cursor-not-compared"
@@ -24,11 +24,11 @@ package enum Mutant: String, CaseIterable, Sendable {
     case editWithoutEras = "edit-without-eras"
     /// A master stamps edits with its own clock, whatever the others' say.
     case masterClockBelieved = "master-clock-believed"
-    /// Each node looks only at its own runs before it starts another.
+    /// Each node checks only its own runs before it starts another.
     case overlapIsLocal = "overlap-is-local"
     /// Only the first in the ranking ever claims.
     case onlyFirstClaims = "only-first-claims"
-    /// Nobody looks whether the store went back.
+    /// No node checks whether the store was rolled back.
     case historyIgnored = "history-ignored"
     /// A new session gets the number of one that has been.
     case sessionReused = "session-reused"
@@ -36,7 +36,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case suspendNotCounted = "suspend-not-counted"
     /// One node has other rules for time zones, and takes part.
     case zonesDiffer = "zones-differ"
-    /// An edit does not wait for the store's word: old claims still count.
+    /// An edit does not wait for the store's confirmation, so stale claims still succeed.
     case staleRevisionTaken = "stale-revision-taken"
     /// A node runs the body it has, whatever the grant names.
     case bodyNotCompared = "body-not-compared"
@@ -48,21 +48,21 @@ package enum Mutant: String, CaseIterable, Sendable {
     case futureTaken = "future-taken"
     /// What waits in a queue is dropped.
     case queueDropped = "queue-dropped"
-    /// Missed instants are passed over without a word.
+    /// Missed times are skipped without a record.
     case silentSkip = "silent-skip"
     /// Nobody gives the runs of a dead session their verdict.
     case noTakeover = "no-takeover"
-    /// What follows an end is written after it, by somebody who may die in between.
+    /// The follow-up of an end is a separate write, by a process that may die in between.
     case followUpApart = "follow-up-apart"
     /// The end of a part counts for two.
     case partCountedTwice = "part-counted-twice"
-    /// A node looks whether a pool has room, and claims afterwards.
+    /// A node checks that a pool has room, and claims afterwards.
     case poolCheckedBefore = "pool-checked-before"
-    /// What is due and what comes next are two questions, each by its own reading of the clock.
+    /// What is due and what comes next are two queries, each with its own clock reading.
     case startsByTwoClocks = "triggers-by-two-clocks"
     /// Whether another attempt follows is guessed from the number of this one.
     case retryGuessed = "retry-guessed"
-    /// A part that has gone well stands for its whole instant.
+    /// One successful shard counts as the success of its whole scheduled time.
     case partForWhole = "part-for-whole"
     /// An alert that was refused once is given up.
     case refusalIsFinal = "refusal-is-final"
@@ -106,7 +106,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case oneWindowOfStarts = "one-window-of-starts"
     /// A new jitter also moves the times that have run, or are waiting out their delay.
     case jitterMovesAtOnce = "jitter-moves-at-once"
-    /// Nobody looks at the timers that run.
+    /// Running timers are never audited.
     case timersNotAudited = "timers-not-audited"
     /// A claim starts one timer more in a group than its job allows.
     case groupLimitExceeded = "group-limit-exceeded"

@@ -1,4 +1,4 @@
-// How many seeds it takes to find each mistake that was made on purpose.
+// Counts the seeds that are needed to detect each injected bug.
 
 /// Runs mutants until a check notices them.
 package enum MutationGate {
@@ -11,7 +11,7 @@ package enum MutationGate {
     /// How many seeds a mutant may take; more would mean that the checks are too weak.
     package static func bound(of mutant: Mutant) -> UInt64 { 60 }
 
-    /// The troubles without which a mistake cannot show; each seed draws others besides.
+    /// The faults that a mutant needs in order to show; each seed draws others too.
     package static func needed(for mutant: Mutant) -> [Trouble] {
         switch mutant {
         case .cursorNotCompared: [.pause, .cutPeers, .members]
@@ -72,7 +72,7 @@ package enum MutationGate {
             let hasAlerts = needed(for: mutant).contains(.alerts)
             let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
                 .troubles
-                // Most other troubles would excuse the overlap.
+                // Most other faults would excuse the overlap.
                 .filter { _ in mutant != .outageEndsNone && !needed(for: mutant).contains(.outages)
                 }
             let troubles = Trouble.allCases.filter {

@@ -1,18 +1,18 @@
-// Causes the troubles that a seed has drawn, and ends them all.
+// Injects the faults that a seed has drawn, and ends them all.
 
 internal import StoreFixtures
 internal import LockLease
 internal import PeerNode
 internal import Vocabulary
 
-/// Something goes wrong every few minutes, each for a while.
+/// Injects a temporary fault every few minutes.
 final class FaultInjector {
     unowned let world: World
     private let end: Int64
     /// Until when the cluster recovers from the last of the `outages`.
     private var outageEnd: Int64 = 0
     private var backup: (model: ModelStore, at: Int64)?
-    /// How long after a trouble nobody is expected to be on time.
+    /// How long after a fault no node is expected to be on time.
     private var recovery: Int64 { world.setup.term * 3 + 5_000 }
 
     init(_ world: World, until end: Int64) {
@@ -50,7 +50,7 @@ final class FaultInjector {
         }
     }
 
-    /// Every trouble comes at times of its own.
+    /// Each kind of fault has its own schedule.
     private func plan(_ trouble: Trouble) {
         let gap: ClosedRange<Int64> =
             switch trouble {
@@ -185,7 +185,7 @@ final class FaultInjector {
 
     // MARK: The store
 
-    /// The store is away for all nodes, or for all but one that knows them or is new to them.
+    /// The store is unavailable to all nodes, or to all but one, which may be new to the others.
     private func causeOutage() {
         guard world.now >= outageEnd else { return }
         let (term, odd) = (world.setup.term, anyNode)
@@ -240,7 +240,7 @@ final class FaultInjector {
         }
     }
 
-    /// Acknowledgements are held back for a while; then what nobody was told of may be lost.
+    /// Acknowledgements are delayed for a while; then unacknowledged writes may be lost.
     private func failOver() {
         guard world.store.certain == nil else { return }
         world.store.certain = (world.store.model, world.now)
@@ -259,7 +259,7 @@ final class FaultInjector {
         }
     }
 
-    /// A backup is restored; somebody accepts it once a node has refused it.
+    /// A backup is restored; an operator accepts it once a node has refused it.
     private func rollBack() {
         guard world.store.certain == nil else { return }
         let kept = (model: world.store.model, at: world.now)
@@ -284,7 +284,7 @@ final class FaultInjector {
         }
     }
 
-    /// Nodes that stand still refuse it only when they go on, so somebody looks again.
+    /// Paused nodes refuse it only when they resume, so the operator checks again.
     private func acceptIfRefused(since lastLook: Int64, looks: Int = 10) {
         guard world.nodes.contains(where: \.refusesStore) else {
             guard looks > 0, !world.evidence.isHealing else { return }
@@ -305,7 +305,7 @@ final class FaultInjector {
 
     // MARK: The end
 
-    /// Ends every trouble, for good.
+    /// Ends all faults permanently.
     func heal() {
         world.logLine("all troubles end")
         world.evidence.isHealing = true
@@ -344,7 +344,7 @@ final class FaultInjector {
 }
 
 extension SimulatedNode {
-    /// Whether this node holds that the store went back.
+    /// Whether this node has detected a rollback of the store.
     var refusesStore: Bool {
         do throws(StoreError) {
             try witness.check()

@@ -1,6 +1,6 @@
-// What carries notes and changes between members, and calls to the store.
+// The simulated network between members, and between members and the store.
 
-/// Which ways are cut, and what the others do to what they carry.
+/// Which links are cut, and how the others delay or lose messages.
 struct Network {
     /// Nodes that cannot reach the store.
     var cutFromStore: Set<Int> = []
@@ -32,13 +32,13 @@ extension World {
         }
     }
 
-    /// Tells every node who is alive, each after a while of its own.
+    /// Sends the membership to every node, each with its own delay.
     func announceMembers() {
         judgeClocks()
         for node in nodes where node.isUp { announceMembers(to: node) }
     }
 
-    /// Where most clocks are wrong alike, nobody can know who is right.
+    /// If most clocks are wrong in the same way, no node can know which is right.
     private func judgeClocks() {
         let errors = nodes.filter { node in
             node.isUp && !node.isFrozen && !network.cutFromPeers.contains(node.index)

@@ -1,10 +1,10 @@
-// That nothing waits unheard of (I21).
+// Checks that no pending start goes unnoticed (I21).
 
 internal import StoreFixtures
 internal import LockLease
 internal import Vocabulary
 
-/// Follows each pending start until a node has heard that it may be claimed.
+/// Tracks each pending start until a node has learned that it may be claimed.
 struct PendingStartWaits {
     fileprivate var followed: Set<PendingStartID> = []
     fileprivate var known: Set<PendingStartID> = []
@@ -15,7 +15,7 @@ struct PendingStartWaits {
 }
 
 extension World {
-    /// A pending start that may be claimed at so many looks in a row, a second apart, has been
+    /// A pending start that is claimable at this many checks in a row, a second apart, was
     /// overlooked.
     private static let looks = 3
 

@@ -5,7 +5,7 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Keeps its own books of attempts, and never reads the store's steps.
+/// Tracks attempts independently, and never reads the store's steps.
 struct RepairChecker {
     /// One job at one instant.
     private struct Place: Hashable {
@@ -28,7 +28,7 @@ struct RepairChecker {
         var hasSucceeded: Bool { states.allSatisfy { $0 == .succeeded } }
     }
 
-    /// The instants whose whole chain somebody has killed.
+    /// The scheduled times whose whole chain was killed.
     var killed: Set<Instant> = []
     /// How many orders have changed something.
     var repairs = 0
@@ -59,7 +59,7 @@ struct RepairChecker {
     }
 
     private func report(_ rule: String, _ place: Place, _ text: String) {
-        // A store that went back has forgotten steps, and says so by other means.
+        // A store that was rolled back has lost steps, and reports that by other means.
         guard world.evidence.rollbacks == 0 else { return }
         world.evidence.report(rule, at: world.now, place.job, "at \(place.instant) \(text)")
     }

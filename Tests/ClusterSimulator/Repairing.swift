@@ -1,4 +1,4 @@
-// A chain, and somebody who keeps repairing it.
+// A chain, and a simulated user who keeps repairing it.
 
 internal import StoreFixtures
 internal import LockLease
@@ -63,7 +63,7 @@ final class Repairing {
             spec.flow.isSerial = isSerial
         } else if place == 1, world.happens(50) {
             spec.task = .approval(ApprovalTask())
-            // The answer closes its run before its node hears of that.
+            // The answer closes its run before its node learns of that.
             spec.overlap = .allow(limit: nil)
         } else if place == 2, world.happens(50) {
             spec.flow.shards = .count(3)

@@ -1,8 +1,8 @@
-// One seed: which cluster, which troubles, and what must hold during and after them.
+// One seed: its cluster, its faults, and what must hold during and after them.
 
 internal import Vocabulary
 
-/// What came of a scenario.
+/// The result of a scenario.
 package struct ScenarioOutcome: Equatable, Sendable {
     /// What must never be and was, the first first; empty is good.
     package var violations: [Violation]
@@ -32,7 +32,7 @@ package struct ScenarioOutcome: Equatable, Sendable {
     package var timeline: [String]
 }
 
-/// A whole cluster, its troubles and its checks, all from one seed.
+/// A whole cluster, its faults and its checks, all from one seed.
 ///
 /// Nodes are the product's cores, the store is the model that every back end is compared with;
 /// network, clocks, processes and tasks are simulated. contributing/simulation.md says what is
@@ -88,15 +88,14 @@ package struct Scenario: Sendable {
         self.hours = hours
     }
 
-    /// The scenario of `seed` with notifiers, and those of its troubles that their checks know.
+    /// The scenario of `seed` with notifiers, and only the faults that the alert checks support.
     package static func withAlerts(seed: UInt64, mutant: Mutant? = nil, hours: Int64? = nil) -> Self
     {
         let troubles = Self(seed: seed).troubles.filter { !Trouble.beyondAlerts.contains($0) }
         return Self(seed: seed, troubles: troubles + [.alerts], mutant: mutant, hours: hours)
     }
 
-    /// The scenario of `seed` with those who keep `adding` work: `repairs`, `timers` or
-    /// `settings`.
+    /// The scenario of `seed` with the extra workload `adding`: `repairs`, `timers` or `settings`.
     package init(seed: UInt64, adding trouble: Trouble, mutant: Mutant? = nil, hours: Int64? = nil)
     {
         // A store that forgets commits forgets orders that the checker has seen.
@@ -116,7 +115,7 @@ package struct Scenario: Sendable {
         Instant(unixSeconds: 1_798_758_000),  // 2026-12-31T23:00Z
     ]
 
-    /// How somebody repeats this scenario.
+    /// The command that reproduces this scenario.
     package var command: String {
         let words = troubles.map(\.rawValue).joined(separator: ",")
         let mistake = mutant.map { " --mutant \($0.rawValue)" } ?? ""
@@ -127,7 +126,7 @@ package struct Scenario: Sendable {
 
     /// Runs it from beginning to end; with `isTelling` it also writes down a timeline.
     ///
-    /// `limit`: The virtual time at which it stops without the final checks, if troubles last then.
+    /// `limit`: The virtual time at which it stops without the final checks, if faults still last.
     package func run(isTelling: Bool = false, until limit: Int64 = .max) -> ScenarioOutcome {
         let world = World(seed: seed, setup: setup, mutant: mutant)
         if isTelling { world.lines = [] }
@@ -193,7 +192,7 @@ package struct Scenario: Sendable {
         }
         let job = world.inspector.edits.values.first { $0.last?.key.name == first.subject }
         var words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
-        // The story of a repair is that of its instant, in all jobs.
+        // The trace of a repair covers its scheduled time in all jobs.
         if first.invariant.hasPrefix("R") { words = [String(first.text.split(separator: " ")[1])] }
         func isOwn(_ text: String) -> Bool {
             let text = text.split(separator: " from n")[0]

@@ -1,4 +1,5 @@
-// Somebody with a master: makes jobs, edits, pauses and deletes them, starts and kills runs.
+// A master with a simulated user, who creates, edits, pauses and deletes jobs, and starts and kills
+// runs.
 
 internal import StoreFixtures
 internal import LockLease
@@ -6,7 +7,7 @@ internal import Manifests
 internal import Membership
 internal import Vocabulary
 
-/// One master, which stamps edits as the product's do: by what most clocks say.
+/// One master, which timestamps edits as the product does: by the majority of clocks.
 final class SimulatedMaster {
     unowned let world: World
     var clock = NodeClock(bootBase: 0)

@@ -1,10 +1,10 @@
-// A node's way to the store: as `WitnessedStore` does it, with the same witness.
+// A node's calls to the store, made as `WitnessedStore` makes them and with the same witness.
 
 internal import LockLease
 internal import Vocabulary
 
 extension SimulatedNode {
-    /// Asks the store, unless its history is in doubt and turns out to have gone back.
+    /// Calls the store, unless a check of its history finds that it was rolled back.
     func askWitnessed(_ request: StoreRequest, answer: @escaping (StoreReply) -> Void) {
         let reply: (StoreReply) -> Void = { [unowned self] reply in
             world.after(0, on: self, "reply") { answer(reply) }

@@ -1,4 +1,4 @@
-// A node's copy of the list, and what it hears of the store.
+// A node's replica of the job list, and its updates from the store.
 
 internal import JobList
 internal import LockLease
@@ -8,7 +8,7 @@ internal import Scheduler
 internal import Vocabulary
 
 extension SimulatedNode {
-    /// Takes over a batch that somebody passed on, if it follows what is here.
+    /// Applies a batch from a peer, if it continues this replica.
     func receive(_ batch: ChangeBatch) {
         guard batch.position.revision > disk.position.revision else { return }
         guard batch.previous == disk.position else { return catchUp() }
@@ -24,7 +24,7 @@ extension SimulatedNode {
     /// Hands records to the scheduler, as `JobListFollower` does.
     private func feed(_ records: [ObjectRecord]) {
         let (entries, removed) = noteRecords(records)
-        // The scheduler hears of it a moment after the copy has it.
+        // The scheduler learns of it a moment after the replica has it.
         world.after(1, on: self, "list") { [unowned self] in
             receiveCalendars(among: records)
             if !removed.isEmpty { handleEvent(.removed(removed)) }
@@ -175,7 +175,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Looks at the store's counters: at the start, and whenever it could not be asked.
+    /// Reads the store's counters: at startup, and whenever the store could not be reached.
     func look() {
         ask(.head) { [unowned self] reply in
             guard case .pulse(let pulse) = reply else {
@@ -188,7 +188,7 @@ extension SimulatedNode {
     /// Something has moved: edits, pending starts, kills.
     func handlePulse(_ pulse: StorePulse) {
         if pulse.head != disk.position {
-            // Three members look at once, the others give gossip a second.
+            // Three members read at once, and the others give gossip a second.
             let isTailer = index < 3
             world.after(isTailer ? 1 : 1_000, on: self, "tail") { [unowned self] in
                 if disk.position != pulse.head { catchUp() }

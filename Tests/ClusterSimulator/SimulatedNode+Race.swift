@@ -1,4 +1,4 @@
-// The race's core at work: what `Dispatcher` does around `DispatchMachine`.
+// The simulated counterpart of `Dispatcher`, which drives `DispatchMachine`.
 
 internal import JobList
 internal import LockLease
@@ -48,8 +48,8 @@ extension SimulatedNode {
         return found
     }
 
-    /// The product looks at the wall clock once a second, in case it was set; here a clock that is
-    /// set tells its node.
+    /// The product reads the wall clock once a second to detect a jump; here a clock that is set
+    /// notifies its node.
     private func wake(at instant: Instant) {
         let reading = world.time(of: instant)
         let due = clock.time(ofWall: reading, from: world.now)
@@ -70,7 +70,7 @@ extension SimulatedNode {
             handleEvent(.deadlineReached)
         }
         world.announceMembers()
-        // Clocks are measured with every packet, whoever is known to be alive.
+        // Clocks are measured with every packet, regardless of which members are known to be alive.
         for other in world.nodes where other.isUp {
             world.after(world.draw(500...3_000), on: other, "offset") { [unowned other] in
                 other.lookAtClock()
@@ -117,8 +117,8 @@ extension SimulatedNode {
         enter()
     }
 
-    /// Lets the scheduler know who takes part: of itself a node knows more than it was told, and
-    /// where most clocks differ, all are in doubt.
+    /// Passes the competing nodes to the scheduler: a node knows its own state better than gossip
+    /// does, and if most clocks differ, none is trusted.
     private func enter() {
         let candidates = members.map { member in
             var candidate = member
@@ -137,7 +137,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Looks up where jobs last ran that stay where they were.
+    /// Looks up where sticky jobs last ran.
     private func readLastNodes(_ uids: [UID]) {
         for uid in uids {
             ask(.lastRun(uid)) { [unowned self] reply in
@@ -180,7 +180,7 @@ extension SimulatedNode {
         let send = { [unowned self, wire] in
             ask(.claim(session, wire, items)) { [unowned self] reply in conclude(id, reply) }
         }
-        // A node that stands still here may send its claim after its session has ended.
+        // A node that is paused here may send its claim after its session has ended.
         guard !reach(.beforeClaimIsSent) else { return world.after(0, on: self, "claim", send) }
         send()
         reach(.afterSendBeforeAnswer)
@@ -273,7 +273,7 @@ extension SimulatedNode {
         reach(.afterClaimBeforeSpawn)
         let decidedAt = world.now
         world.after(0, on: self, "launch") { [unowned self] in
-            // Who is stopped between looking at their trust and spawning cannot know it.
+            // A node that is paused between checking its trust and spawning cannot detect that.
             begin(order, digest: digest, isStopped: world.now > decidedAt)
         }
     }
@@ -288,7 +288,7 @@ extension SimulatedNode {
         guard isMistaken, let session, let known = known[grant.key.job] else {
             return world.logLine("\(name) does not start \(grant.key): \(why.rawValue)")
         }
-        // The mistake: it is started all the same, and its end is not told yet.
+        // The injected bug: it is started anyway, and its end is not reported yet.
         let order = RunOrder(
             grant: grant,
             name: known.name,

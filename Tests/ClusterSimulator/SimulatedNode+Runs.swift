@@ -1,4 +1,4 @@
-// Runs at work: what `RunManager` does around `RunMachine`.
+// The simulated counterpart of `RunManager`, which drives `RunMachine`.
 
 internal import LockLease
 internal import PeerNode
@@ -200,7 +200,7 @@ struct TaskBehaviour {
     init() {}
 
     init(_ spec: JobSpec) {
-        // Unless somebody answers, its deadline refuses it.
+        // Unless a user answers, it is refused at its deadline.
         if case .approval = spec.task {
             shortest = .seconds(60)
             longest = .seconds(60)

@@ -1,4 +1,4 @@
-// The session's core at work: what `SessionManager` does.
+// The simulated counterpart of `SessionManager`.
 
 internal import Runner
 internal import LockLease

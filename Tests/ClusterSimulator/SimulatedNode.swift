@@ -12,12 +12,11 @@ internal import Runner
 internal import Scheduler
 internal import Vocabulary
 
-/// A machine with a node's process on it, or without.
+/// A machine, on which a node's process may be running.
 ///
-/// The cores are the product's own, `DispatchMachine` among them. What is written here once more is
-/// what `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and
-/// `JobListFollower` do around them: they are actors on real clocks and sockets, and too thin to be
-/// cut in two.
+/// The cores, including `DispatchMachine`, are the product's own. This type reimplements what
+/// `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and `JobListFollower`
+/// do around them, because those are actors on real clocks and sockets, and too thin to be split.
 final class SimulatedNode {
     /// What outlives the process.
     struct Disk {
@@ -69,7 +68,7 @@ final class SimulatedNode {
     /// The same, as the checks work it out: from true times, by this machine's boot clock.
     var provenUntil: Int64 = 0
     var witness = HistoryWitness()
-    /// The most writes of the store that it was told of, with the epoch.
+    /// The highest write count that the store has reported to this node, with the epoch.
     var toldWrites: (epoch: UInt32, writes: Int64) = (0, 0)
 
     // The race.
@@ -81,7 +80,7 @@ final class SimulatedNode {
     var wakeAt: Int64?
     var lastPulse: StorePulse?
     var startWatch = PendingStartMachine()
-    /// How many starts of each job waited, when it last heard of them.
+    /// How many starts of each job were pending at the last update.
     var waitingStarts: [UID: Int]?
     var isCatchingUp = false
     var isAskedAgain = false
@@ -104,7 +103,7 @@ final class SimulatedNode {
 
     // The runs.
     var runnerTrust: SessionTrust?
-    /// When it died or stood still, so that it could end no task.
+    /// When it was dead or paused, and so could not end any task.
     var absences: [Evidence.TimeSpan] = []
     var runs: [RunID: Active] = [:]
     var finished: Set<RunID> = []
@@ -255,7 +254,7 @@ final class SimulatedNode {
         clock.reboot(at: world.now)
     }
 
-    /// The process stands still for `length`; with the whole machine, its tasks do too.
+    /// Pauses the process for `length`; if the whole machine is suspended, its tasks pause too.
     func freeze(for length: Int64, withTasks isSuspended: Bool) {
         guard isUp, !isFrozen else { return }
         world.logLine(

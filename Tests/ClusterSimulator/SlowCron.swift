@@ -1,4 +1,4 @@
-// When a schedule is due, minute by minute, by the words of docs/reference/details/schedules.md.
+// When a schedule is due, minute by minute, as specified in docs/reference/details/schedules.md.
 
 internal import Vocabulary
 

@@ -1,4 +1,4 @@
-// A few time zones by the words of their laws: no file is read, and no code of the product.
+// The legal rules of a few time zones, without zone files or product code.
 
 /// A zone whose rules have not changed for years and are not about to.
 enum SlowZone: String, CaseIterable {
@@ -65,7 +65,7 @@ enum SlowZone: String, CaseIterable {
     }
 }
 
-/// Dates by counting.
+/// Date arithmetic by simple counting.
 enum SlowDate {
     private static let lengths: [Int64] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
 

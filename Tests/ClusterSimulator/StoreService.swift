@@ -1,4 +1,4 @@
-// The store at the other end of the wire: its state, its weather, and the mistakes it may make.
+// The simulated store server: its state, its faults, and its injected bugs.
 
 internal import StoreFixtures
 internal import LockLease
@@ -81,7 +81,7 @@ enum StoreReply {
     case failed(StoreError)
 }
 
-/// The store with its weather.
+/// The store with its faults.
 struct StoreService {
     var model: ModelStore
     /// How far its clock is ahead of true time.
@@ -98,7 +98,7 @@ struct StoreService {
     var certain: (model: ModelStore, at: Int64)?
     /// Counts restarts and failovers: calls that were under way over one have no known outcome.
     var life = 0
-    /// Which life of the store each member has its connection to.
+    /// Which incarnation of the store each member is connected to.
     var contacts: [Int: Int] = [:]
 
     init(requestMemory: Duration) {
@@ -120,7 +120,7 @@ extension World {
         if isCut || store.isAway || happens(store.refused) {
             return fail(call, .unavailable("cut"), soon: draw(0...1) == 0)
         }
-        // The connections are to a server that is gone: only whoever asks who is there goes on.
+        // The connections are to a server that is gone: only a request for its identity proceeds.
         if store.contacts[sender, default: store.life] != store.life, !request.isIdentify {
             let asksFirst = sender >= 0 && mutant != .historyIgnored
             if !asksFirst { store.contacts[sender] = nil }
@@ -175,7 +175,7 @@ extension World {
 
     /// The call is lost, or only its connection: then it arrives after its sender has given up.
     ///
-    /// Whoever reads in between finds nothing of a call that is yet to be applied.
+    /// A read in between sees nothing of a call that is yet to be applied.
     private func lose(_ call: Call) {
         guard happens(50) else { return fail(call, .unknown("lost"), soon: false) }
         fail(call, .unknown("connection reset"), soon: true)
@@ -223,7 +223,7 @@ extension World {
         }
     }
 
-    /// Tells every node that something has moved, each after a while of its own.
+    /// Notifies every node of a change, each with its own delay.
     func pulse() {
         for node in nodes where node.isUp && !node.isPulsePlanned {
             node.isPulsePlanned = true
@@ -238,7 +238,7 @@ extension World {
         }
     }
 
-    /// Restarts the store: connections break, and it is away for `length`.
+    /// Restarts the store: connections break, and it is unavailable for `length`.
     func restartStore(for length: Int64) {
         store.life += 1
         store.isAway = true

@@ -181,7 +181,7 @@ final class TimerClients {
         }
     }
 
-    /// All troubles are over for a while.
+    /// All faults ended a while ago.
     func finish() {
         for key in cancelled.sorted() where starts[key] != nil {
             report("T2", key, "its cancel was in time, and it has started")
@@ -205,7 +205,7 @@ final class TimerClients {
 }
 
 extension World {
-    /// Spreads word of the timers that `outcome` has left due soon; some of it is lost.
+    /// Announces the timers that `outcome` has left due soon; some announcements are lost.
     func tell(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
         guard let hint = TimerHint(outcome.dueSoon, of: job) else { return }
         for node in nodes where node.isUp {

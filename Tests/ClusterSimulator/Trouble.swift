@@ -1,10 +1,10 @@
-// What can go wrong in a scenario; each seed draws which of it does.
+// The faults and workloads of a scenario; each seed draws a subset.
 
-/// One kind of trouble.
+/// One kind of fault or workload.
 package enum Trouble: String, CaseIterable, Sendable {
     /// Calls to the store fail: refused, or with an unknown outcome, applied or not.
     case calls
-    /// The store answers late, and at times stands still.
+    /// The store responds late, and sometimes stalls.
     case slowStore = "slow-store"
     /// Nobody can reach the store for a while.
     case storeAway = "store-away"
@@ -12,7 +12,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case storeRestart = "store-restart"
     /// What was not acknowledged yet is lost; what was, stays.
     case failover
-    /// The store goes back to an earlier state, and somebody accepts that later.
+    /// The store is rolled back to an earlier state, which an operator accepts later.
     case rollback
     /// The store's own clock is wrong.
     case storeClock = "store-clock"
@@ -24,7 +24,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case disk
     /// Everything is down for hours.
     case blackout
-    /// Processes stand still while their tasks go on.
+    /// Processes are paused while their tasks continue.
     case pause
     /// Machines are suspended with their tasks.
     case suspend
@@ -42,7 +42,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case wildClock = "wild-clock"
     /// Boot clocks go at rates of their own.
     case rate
-    /// Nodes hear late who is alive.
+    /// Nodes learn of membership changes late.
     case members
     /// A node's copy of a job is not the store's.
     case forgery
@@ -66,19 +66,19 @@ package enum Trouble: String, CaseIterable, Sendable {
     case quickRetries = "quick-retries"
     /// Nodes are notifiers, whose channels refuse, hang and recover; no seed draws it by itself.
     case alerts
-    /// Somebody retries, marks, backfills and edits a further chain; no seed draws it by itself.
+    /// A user retries, marks, backfills and edits a further chain; no seed draws it by itself.
     case repairs
     /// Applications set, replace and cancel timers of a further job; no seed draws it by itself.
     case timers
     /// Every field of schedules is edited, some jobs have long tasks or an `outage_grace`, and one
     /// has a backlog that cannot start; no seed draws it by itself.
     case settings
-    /// For up to eight minutes, the store is away for all nodes, or for all but one, which may be
-    /// new; no seed draws it by itself.
+    /// For up to eight minutes, the store is unavailable to all nodes, or to all but one, which may
+    /// be new; no seed draws it by itself.
     case outages
 }
 
-/// Where a process may stop or die, exactly.
+/// The exact points at which a process may be paused or killed.
 enum Point: String, CaseIterable {
     case beforeClaimIsSent
     case afterClaimBeforeSpawn
@@ -91,7 +91,7 @@ enum Point: String, CaseIterable {
 }
 
 extension Trouble {
-    /// With these, nobody can say from the events alone what had to be told, and when.
+    /// With these faults, the events alone do not determine which alerts were due, and when.
     static let beyondAlerts: Set<Self> = [
         .rollback, .failover, .storeClock, .wildClock, .forgery, .blackout,
     ]

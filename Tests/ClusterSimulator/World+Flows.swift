@@ -1,4 +1,4 @@
-// A chain with fan-out, fan-in, parts, a broadcast and a pool, and mistakes about it.
+// A chain with fan-out, fan-in, shards, a broadcast and a pool, and the bugs injected into it.
 
 internal import StoreFixtures
 internal import LockLease

@@ -33,7 +33,7 @@ extension World {
         return waiting.filter { !$0.isExcused } + ofRuns
     }
 
-    /// The jobs that have timers, each with its trouble.
+    /// The jobs that have timers, each with its problem.
     var timerSnapshots: [JobSnapshot] {
         store.model.timerSummary(at: storeClock).jobs.sorted { $0.key < $1.key }.compactMap {
             uid,

@@ -1,4 +1,4 @@
-// What the store does with a call that has arrived, by the real model or by a mistake.
+// How the store handles a call: by the real model, or with an injected bug.
 
 internal import StoreFixtures
 internal import LockLease

@@ -1,14 +1,14 @@
-// Virtual time, one source of chance, and everything that waits for its moment.
+// Virtual time, one random number generator, and the queue of future events.
 
 internal import LockLease
 internal import Manifests
 internal import GossipSimulator
 internal import Vocabulary
 
-/// The simulated world: nodes, store, master, and the agenda that moves them.
+/// The simulated world: nodes, store, master, and the event queue that drives them.
 ///
-/// True time is in whole milliseconds since the beginning. Nothing in here reads a clock, and no
-/// order of a dictionary decides anything, so a seed is a history.
+/// True time is in whole milliseconds since the beginning. Nothing here reads a clock or depends on
+/// the order of a dictionary, so a seed determines the whole history.
 final class World {
     /// Something that happens to a node, or to the world itself.
     struct Entry {
@@ -26,7 +26,7 @@ final class World {
     let mutant: Mutant?
     /// What the nodes have stored about their peers.
     var peerLists: [SessionID: PeerList] = [:]
-    /// The time during which the store is away for all nodes, and nothing else is wrong.
+    /// The time during which the store is unavailable to all nodes, and nothing else is wrong.
     var plainFailover: Range<Int64> = 0..<0
     var chance: SeededGenerator
     private(set) var now: Int64 = 0
@@ -50,12 +50,12 @@ final class World {
     /// Called with each claim that the store has just decided.
     var onClaim: ([ClaimItem], [ClaimOutcome]) -> Void = { _, _ in }
     var startWaits = PendingStartWaits()
-    /// The jobs of the trouble `flows`.
+    /// The jobs of the workload `flows`.
     var graph: JobGraph?
     /// Claims whose sender has seen room in the pool.
     var sawRoom: Set<RequestID> = []
     var bodies: [Digest: Job] = [:]
-    /// Lines for people, if somebody asked for them.
+    /// The human-readable trace, if one was requested.
     var lines: [Line]?
 
     struct Line {
@@ -103,7 +103,8 @@ final class World {
         add(Entry(node: -1, life: 0, tag: tag, run: run), in: delay)
     }
 
-    /// Lets something happen to `node`, unless it has died by then; while it stands still it waits.
+    /// Schedules an event for `node`, which is dropped if it has died and deferred while it is
+    /// paused.
     func after(
         _ delay: Int64,
         on node: SimulatedNode,
@@ -137,7 +138,7 @@ final class World {
         perform(entry)
     }
 
-    /// Hands a node what came while it stood still, as long as it goes on.
+    /// Delivers the events that arrived while a node was paused, as long as it keeps running.
     func drainInbox(of node: SimulatedNode) {
         var done = 0
         while done < node.inbox.count, node.isUp, !node.isFrozen {
@@ -164,12 +165,12 @@ final class World {
     }
 }
 
-/// What a seed has decided before anything happens.
+/// The parameters that a seed determines before the scenario starts.
 struct Setup {
     var epoch = Instant(unixSeconds: 1_763_702_400)
     var nodes = 5
     var troubles: [Trouble] = []
-    /// How long troubles go on.
+    /// How long faults are injected.
     var length: Int64 = .hours(2)
     /// The sessions' term; much else goes by it.
     var term: Int64 = .seconds(10)

@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import ClusterSimulator
 
-/// What these are to catch: a follower that goes by the wrong day where clocks or dates change.
+/// Guards against a follower that goes by the wrong day where clocks or dates change.
 @Suite struct `A daily chain` {
     private static func instant(_ text: String) -> Instant {
         Instant(rfc3339: "2026-\(text):00Z") ?? .epoch

@@ -2,7 +2,7 @@ import Testing
 
 @testable import ClusterSimulator
 
-/// The judge of what is due, against days that anybody can look up.
+/// Checks the reference evaluator against well-known dates.
 @Suite struct `The slow evaluator` {
     private func due(_ text: String, _ zone: String, _ from: Int64, hours: Int64) -> [Int64] {
         SlowCron(text, zone: zone)?.due(

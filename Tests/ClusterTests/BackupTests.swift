@@ -172,7 +172,7 @@ import Testing
         """
     }
 
-    /// What must be the same before and after, by question.
+    /// The responses that must be the same before and after, by request.
     private func answers(of cluster: TestCluster) async throws -> [String: String] {
         var answers = ["export": try await cluster.output(of: "export")]
         for list in ["job list", "calendar list"] {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A calendar's edit is law from the moment it is acknowledged, on every node.
+/// A calendar's edit is in force on every node from the moment it is acknowledged.
 @Suite(.cleansUp, .serialized) struct `A job that uses a calendar` {
     @Test(.tags(.integration))
     func `stops once the calendar's edit has returned, and starts again after the next`()

@@ -8,7 +8,7 @@ import Vocabulary
 
 @Suite(.cleansUp, .tags(.integration))
 struct `A node that speaks other protocols` {
-    /// Stands for an application or an executor: it says yes, and keeps what it was sent.
+    /// A fake application or executor, which accepts and records every request.
     private final class Listener: Sendable {
         let receivedRequests = Mutex<[(path: String, body: Value, token: String?)]>([])
 

@@ -2,7 +2,7 @@ import SQLite
 import TestSupport
 import Testing
 
-/// What these are to catch: waiting for something that nobody will do any more.
+/// Guards against waiting for something that nobody will do any more.
 @Suite(.cleansUp, .tags(.integration)) struct `Waits that must end` {
     /// Adds a channel to a port of the test's own, on which nobody listens.
     private func addChannel(to cluster: TestCluster) async throws {

@@ -27,7 +27,7 @@ import Testing
         await cluster.crash("m1")
         await first.value
         let before = listener.ended.count
-        // What happens while nobody listens is told all the same.
+        // Events that happen while no client is connected are still delivered.
         try await eventually("a run more has ended") {
             let runs = try await cluster.rota("run", "list", "--state", "succeeded", "-o", "name")
             return runs.lines.count > before

@@ -66,7 +66,7 @@ struct `Hosts that are set up by init and join` {
         }
         try await hosts.must("test ! -e etc/cluster.key", on: "b")
 
-        // At b's address there is now somebody with a good certificate of another cluster.
+        // A server with a valid certificate of another cluster now listens at b's address.
         try await hosts.start("node", on: "a")
         try await hosts.must(
             "\(line) && cat \(other.folder)/a/etc/authority.pem >>etc/authority.pem",

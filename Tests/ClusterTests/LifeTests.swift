@@ -47,7 +47,7 @@ import Testing
         #expect(added.code == 0, "\(added.err)")
         await eventually("it runs") { !cluster.read("starts").isEmpty }
         #expect(try await cluster.rota("job", "set", "tick", "shell=echo two >> \(log)").code == 0)
-        // The edit is law: whatever was claimed before it may still write, nothing after it may.
+        // The edit is in force: runs claimed before it may still write, but none after it.
         await eventually("the new text runs") { cluster.read("starts").contains("two") }
         let settled = cluster.read("starts").components(separatedBy: "one").count
         #expect(try await cluster.rota("job", "pause", "tick").code == 0)

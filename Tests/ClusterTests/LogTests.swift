@@ -1,4 +1,4 @@
-// Logs through masters: parts of them, searches, and what runs say of themselves.
+// Logs through masters: ranges, searches, and the progress and results of runs.
 
 import Foundation
 import HTTPClient
@@ -41,7 +41,7 @@ import Testing
         let end = "first\nsecond\n::progress 40 dumping\n::set rows=1200\n".utf8.count
         #expect(part.header("Content-Range") == "bytes \(end - 5)-\(end - 1)/\(end)")
         #expect(part.header("Rota-Log-Missing") == nil)
-        // An EventSource comes back until it is told that there is no more.
+        // An EventSource reconnects until it is told that the log has ended.
         let events = [(name: "Accept", value: "text/event-stream")]
         let last = try await Self.get("\(run)/log?stream=err", headers: events, cluster)
         #expect(last.text.contains("event: end\nid: \(end)\n"), "\(last.text)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A store that is taken back to a backup behind its members' backs.
+/// A store that is restored from a backup without its members' knowledge.
 @Suite(.cleansUp, .serialized) struct `A restored store` {
     @Test(.tags(.integration))
     func `repeats no run, and starts new ones once it is accepted`() async throws {

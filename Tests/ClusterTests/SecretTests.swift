@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp) struct `A stored secret` {
-    /// The tasks tell by a checksum what they were given, since their output is masked.
+    /// The tasks print a checksum of what they were given, since their output is masked.
     private static let manifests = """
         - {kind: secret, name: db, spec: {}}
         - name: load

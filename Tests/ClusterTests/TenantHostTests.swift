@@ -113,7 +113,7 @@ import Testing
             ("tenant bank users nobody", "every run fails here"),
         ] {
             try write(rule, for: "n1")
-            // The master asks only the nodes that it has heard of by gossip.
+            // The master asks only the nodes that it knows from gossip.
             try await eventually("the doctor says: \(words)") {
                 try await cluster.rota("doctor", "-o", "json").out.contains(words)
             }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What `rota why` tells of a real cluster.
+/// What `rota why` reports on a real cluster.
 @Suite(.cleansUp, .serialized) struct `Verdicts` {
     /// The record behind `rota why`.
     private struct Why: Decodable {

@@ -1,4 +1,4 @@
-// Stretches of time in which nothing fires.
+// Periods in which nothing fires.
 
 import CronEval
 import Testing

@@ -114,7 +114,7 @@ import Vocabulary
     /// At a fifth of the days, for each is looked up in a list.
     private func compare(_ set: DaySet, _ numbers: Set<Int64>, in window: Range<Int64>) {
         let sorted = numbers.sorted()
-        // Told together: single expectations would take most of the time.
+        // Checked together, because separate expectations would take most of the time.
         var wrong: [String] = []
         for day in stride(from: window.lowerBound, to: window.upperBound, by: 5) {
             let next = set.first(atOrAfter: day)

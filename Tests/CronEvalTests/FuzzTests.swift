@@ -1,4 +1,4 @@
-// Bytes that nobody meant: nothing may trap, whatever comes.
+// Arbitrary input, which must never cause a trap.
 
 import CronEval
 import CronProof

@@ -1,4 +1,4 @@
-// What is refused of iCalendar files, in which words, and where the limits are.
+// Which iCalendar files are refused, with which messages, and where the limits are.
 
 import CronEval
 import TestSupport

@@ -1,4 +1,4 @@
-// iCalendar bytes that nobody meant: read or refused, never a trap, never for ever.
+// Arbitrary iCalendar input is read or refused, and never traps or hangs.
 
 import CronEval
 import TestSupport

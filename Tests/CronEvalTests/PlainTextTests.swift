@@ -1,4 +1,4 @@
-// The quick way through plain texts says the same as the thorough one.
+// The fast parser of plain texts must agree with the full one.
 
 @testable import CronEval
 import CronProof

@@ -1,4 +1,4 @@
-// The search against a slow evaluator that is right by looking at it.
+// Compares the search with a slow evaluator that is obviously correct.
 
 import CronProof
 import FoundationEssentials

@@ -1,4 +1,4 @@
-// How much a search looks at, in the cases that are worst for it.
+// How many steps a search takes in its worst cases.
 
 @testable import CronEval
 import Synchronization
@@ -25,7 +25,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
 }
 
 @Suite struct `Steps of the search` {
-    /// The most questions about days that one next or previous fire of `text` costs.
+    /// The most day lookups that one next or previous fire of `text` costs.
     private func mostQuestions(
         _ text: String,
         zone: String,
@@ -87,7 +87,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         let walls = WallTimes(times: pattern.times, dates: dates)
         let century = Int64(946_684_800)..<4_102_444_800
         #expect(walls.fireCount(in: century, by: schedule.clock) == century.count)
-        // Two changes a year, and three questions between them.
+        // Two changes a year, and three lookups between them.
         #expect(dates.counter.questions.withLock { $0 } <= 201 * 3)
     }
 

@@ -1,4 +1,4 @@
-// Asks a schedule all there is to ask, and compares with what is expected.
+// Runs every query on a schedule, and compares the results with the expected ones.
 
 internal import CronEval
 internal import Vocabulary

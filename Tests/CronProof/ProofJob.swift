@@ -3,7 +3,7 @@
 internal import CronEval
 internal import Vocabulary
 
-/// What a schedule is made from, to make it and to tell it.
+/// The inputs of a schedule, from which it is built and described.
 struct ProofJob {
     var text: String
     var zone: ProofZone
@@ -15,7 +15,7 @@ struct ProofJob {
     /// In milliseconds.
     var jitter = 0
 
-    /// How much later all fires are, by the words of the dialect; in milliseconds.
+    /// How much later all fires are, as the dialect specifies; in milliseconds.
     var delay: Int {
         let span = min(jitter, 86_400_000)
         return span > 0 ? Int(ReferenceHash.of(seed, "jitter") % UInt64(span)) : 0
@@ -75,7 +75,7 @@ extension ClockChangePolicy {
     }
 }
 
-/// What the proof exists to find, and all that is needed to find it again.
+/// A mismatch with the reference, and all that is needed to reproduce it.
 package struct Difference: Error, CustomStringConvertible {
     package let description: String
 

@@ -1,4 +1,4 @@
-// Where the proof is led: real zones, and made-up ones with every odd change there might be.
+// The zones that are tested: real ones, and synthetic ones with every unusual transition.
 
 internal import CronEval
 internal import Platform

@@ -3,7 +3,7 @@
 internal import CronEval
 internal import Vocabulary
 
-/// A place and a time that schedules are looked at.
+/// A time zone and a period in which schedules are compared.
 struct ProofWindow {
     let zone: ProofZone
     let history: WallHistory

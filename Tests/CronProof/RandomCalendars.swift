@@ -1,4 +1,4 @@
-// Random calendars whose days and periods lie where somebody will look.
+// Random calendars whose days and periods fall into the compared range.
 
 internal import CronEval
 internal import Vocabulary
@@ -69,7 +69,7 @@ extension ReferenceCalendar {
         return calendar
     }
 
-    /// One long stretch that ends or begins near `day`.
+    /// One long period that ends or begins near `day`.
     fileprivate static func closure(around day: Int, using dice: inout SeededGenerator) -> Self {
         let edge = day + Int.random(in: -4...4, using: &dice)
         let length = Int.random(in: 1...90, using: &dice)

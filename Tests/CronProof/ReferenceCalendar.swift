@@ -3,7 +3,7 @@
 internal import CronEval
 internal import Vocabulary
 
-/// One entry of a calendar, as text and as a question about a date.
+/// One entry of a calendar, as text and as a predicate on dates.
 struct ReferenceDays {
     var text: String
     var contains: (CivilDate) -> Bool
@@ -29,7 +29,7 @@ struct ReferenceDays {
     }
 }
 
-/// A stretch of time, as text and in seconds: UTC, or what a wall shows.
+/// A period, as text and in seconds of UTC or of wall-clock time.
 struct ReferencePeriod {
     var text: String
     var from: Int
@@ -77,7 +77,7 @@ struct ReferenceCalendar {
     }
 }
 
-/// A rule of calendars, which remembers what it was asked.
+/// A calendar rule that caches its lookups.
 final class ReferenceRule {
     let only: ReferenceCalendar?
     let except: [ReferenceCalendar]

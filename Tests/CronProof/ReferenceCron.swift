@@ -7,7 +7,7 @@ package struct ReferenceField {
     var text: String
     /// Which values are selected, indexed by value.
     var selects = [Bool](repeating: false, count: 64)
-    /// Further days, by a question about the date.
+    /// Further days, as predicates on the date.
     var predicates: [(CivilDate) -> Bool] = []
     var isStarred: Bool { text.hasPrefix("*") || text == "?" }
 

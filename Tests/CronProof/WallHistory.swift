@@ -1,8 +1,8 @@
-// What a wall shows, tick by tick: the heart of the slow reference.
+// Wall-clock time, tick by tick: the core of the slow reference.
 
 internal import Vocabulary
 
-/// A stretch of time as one sees it who looks at the wall at every tick.
+/// A period, as the wall-clock time at each of its ticks.
 struct WallHistory {
     /// Seconds per tick: 60, or 1 where clocks change within a minute.
     let unit: Int
@@ -31,7 +31,7 @@ struct WallHistory {
         return passes.indices.contains(place) ? passes[place] : []
     }
 
-    /// When something fires that is meant for `wall`, by the words of the dialect.
+    /// When something that is scheduled for `wall` fires, as the dialect specifies.
     func fires(at wall: Int, by custom: ReferenceShiftPolicy) -> [Int] {
         let shown = passes(of: wall)
         // More than three hours apart: a correction of the calendar, not of the clock.

@@ -1,4 +1,4 @@
-// What happens when, in virtual time: a binary heap of plain numbers beside a shelf of entries.
+// The event queue in virtual time: a binary heap of plain numbers beside an array of entries.
 
 /// Entries by the time they are due, first come first served among equals.
 package struct EventQueue<Entry> {
@@ -26,10 +26,10 @@ package struct EventQueue<Entry> {
     }
 }
 
-/// The order of an agenda, and where on a shelf each of its entries is.
+/// The order of an event queue, and the array slot of each of its entries.
 ///
-/// It knows nothing of the entries: whoever keeps the shelf beside it, in a module of its own, does
-/// not pay for what their type is.
+/// It does not know the type of the entries, so a caller in another module that keeps the array
+/// pays nothing for generics.
 package struct EventOrder {
     /// Small and without references, since a heap moves its elements about.
     private struct Mark {
@@ -54,7 +54,7 @@ package struct EventOrder {
 
     package var next: Int64? { heap.first?.due }
 
-    /// Answers where the entry's place on the shelf is: one that is free, or the next new one.
+    /// Returns the entry's slot in the array: a free one, or the next new one.
     ///
     /// - Complexity: O(log of the entries there are).
     package mutating func add(at due: Int64) -> Int {

@@ -1,6 +1,6 @@
-// What can go wrong in a scenario; each seed draws which of it does.
+// The faults of a scenario; each seed draws a subset.
 
-/// One kind of trouble.
+/// One kind of fault.
 package enum Fault: String, CaseIterable, Sendable {
     /// Packets are lost, at times many.
     case loss

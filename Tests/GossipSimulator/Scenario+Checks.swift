@@ -6,7 +6,7 @@ internal import Vocabulary
 extension Scenario {
     private static let heldExchanges = 64
 
-    /// During troubles: queues are short, and nothing moves backwards.
+    /// During faults: queues are short, and nothing moves backwards.
     func checkBounds() {
         for node in cluster.live {
             let gauges = node.machine.gauges
@@ -17,7 +17,7 @@ extension Scenario {
         if !cluster.areListsPrefixes { report("a copy of the list is of no store") }
     }
 
-    /// After troubles: nothing happens any more, and it costs next to nothing.
+    /// After faults: nothing changes any more, and there is little traffic.
     func checkQuiet() {
         cluster.run(for: .seconds(5))
         let (packets, bytes) = (cluster.packets, cluster.bytes)
@@ -46,7 +46,8 @@ extension Scenario {
 
     /// A clock that is wrong is found so by its owner.
     private func checkClocks() {
-        // Who was short of time probes seldom for a while, and measured its own lateness.
+        // A node that was starved of CPU probes less often for a while, having measured its own
+        // lateness.
         guard faults.contains(.clock), cluster.live.count >= 5,
             Set([.starve, .stall, .delay]).isDisjoint(with: faults)
         else { return }
@@ -64,7 +65,7 @@ extension Scenario {
         }
     }
 
-    /// A kill arrives once, or whoever sent it says that it may not have.
+    /// A kill arrives once, or its sender reports that it may not have.
     func checkKills() {
         for kill in kills {
             let target = cluster.nodes[kill.target]
@@ -89,7 +90,7 @@ extension Scenario {
         report("healthy members were held to have failed, \(cluster.falseFailures) times")
     }
 
-    /// Who sees what, for people.
+    /// A readable description of each node's view.
     var disagreement: String {
         let live = cluster.live
         guard !cluster.areViewsEqual else {

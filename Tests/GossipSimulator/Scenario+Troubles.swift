@@ -1,10 +1,10 @@
-// What each kind of trouble does, and how all of it ends.
+// What each kind of fault does, and how all of them end.
 
 internal import Gossip
 internal import Vocabulary
 
 extension Scenario {
-    /// Troubles that are there from the start.
+    /// Injects the faults that are present from the start.
     func prepare() {
         for node in cluster.nodes {
             if faults.contains(.versions), isLucky(oneIn: 3) {
@@ -160,7 +160,7 @@ extension Scenario {
         cluster.sendEvent(.zoneData("2026\(isLucky(oneIn: 2) ? "a" : "b")"), on: node.index)
     }
 
-    /// Ends all troubles, and brings back most of those that are down.
+    /// Ends all faults, and restarts most of the nodes that are down.
     func heal() {
         cluster.conditions = NetworkConditions()
         cluster.cuts = []
@@ -171,7 +171,7 @@ extension Scenario {
             node.serviceTime = .zero
             node.criticalEvery = 0
         }
-        // Whoever runs two processes of one name ends one of them.
+        // An operator who finds two processes with one name ends one of them.
         for index in originals..<max(originals, cluster.nodes.count) { cluster.crash(index) }
         for index in 0..<originals where !cluster.nodes[index].isUp {
             guard index < 2 || !isLucky(oneIn: 3) else { continue }

@@ -1,9 +1,9 @@
-// One seed: which nodes, which troubles when, and what must hold during and after them.
+// One seed: its nodes, its faults, and what must hold during and after them.
 
 internal import Gossip
 internal import Vocabulary
 
-/// What came of a scenario.
+/// The result of a scenario.
 package struct ScenarioOutcome: Equatable, Sendable {
     /// What must never be and was; empty is good.
     package var violations: [String]
@@ -12,17 +12,17 @@ package struct ScenarioOutcome: Equatable, Sendable {
     package var nodes: Int
     package var faults: [Fault]
     package var events: Int
-    /// From the end of all troubles to equal views and lists, in virtual seconds.
+    /// From the end of all faults to equal views and lists, in virtual seconds.
     package var healedAfter: Double?
 }
 
-/// A cluster, its troubles and its checks, all from one seed.
+/// A cluster, its faults and its checks, all from one seed.
 ///
-/// Of what a cluster as a whole must keep, this checks what gossip answers for: that every copy of
-/// the list is one that the store had, that what is handed on only moves forward, that all agree
-/// once troubles are over, that healthy members are not called failed, that queues stay short and
-/// kills are delivered once or reported, and that nothing deleted or outdated comes back. That no
-/// run starts under an old list is for the tests of stores and scheduler: no claim happens here.
+/// This checks the guarantees that gossip is responsible for: every replica of the list is one that
+/// the store had, delivered changes only move forward, all agree once faults are over, healthy
+/// members are not declared failed, queues stay short, kills are delivered once or reported, and
+/// nothing deleted or outdated comes back. No claim happens here, so the tests of stores and
+/// scheduler check that no run starts under an old list.
 package final class Scenario {
     private static let bound = Duration.seconds(45)
 
@@ -60,7 +60,7 @@ package final class Scenario {
         cluster.isTailing = true
     }
 
-    /// How somebody repeats this scenario.
+    /// The command that reproduces this scenario.
     package var command: String {
         let words = faults.map(\.rawValue).joined(separator: ",")
         return "simulate-gossip --seed \(seed) --nodes \(originals) --faults \(words)"

@@ -1,4 +1,4 @@
-// One node of a simulated cluster: a machine, its disk, its clocks and its troubles.
+// One node of a simulated cluster: a machine, its disk, its clocks and its faults.
 
 package import Gossip
 package import Vocabulary
@@ -12,7 +12,7 @@ package final class SimulatedNode {
         case apply([ChangeBatch])
         case request(UInt64, StreamRequest, from: Int, life: Int)
         case tail
-        /// The store answered a question of gossip's.
+        /// The store responded to a request from gossip.
         case catchUp
         /// The process runs again, or has time for the next item.
         case resume
@@ -34,7 +34,7 @@ package final class SimulatedNode {
     package var clockOffset = Duration.zero
     /// How much its wall clock gains, in millionths.
     package var drift = 0
-    /// Who is on the same island can be reached.
+    /// The network partition; only nodes in the same one can reach each other.
     package var island = 0
     package internal(set) var delivered: [Signal] = []
     package internal(set) var notes: [GossipNotice] = []

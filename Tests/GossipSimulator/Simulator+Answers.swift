@@ -1,4 +1,4 @@
-// What tests and scenarios ask of a simulated cluster.
+// Queries that tests and scenarios make of a simulated cluster.
 
 package import Gossip
 
@@ -34,7 +34,7 @@ extension Simulator {
         }
     }
 
-    /// Whether nobody has anything left to tell.
+    /// Whether no node has anything left to send.
     package var isQuiet: Bool {
         live.allSatisfy { $0.machine.gauges.broadcasts + $0.machine.gauges.newcomers == 0 }
     }

@@ -81,7 +81,7 @@ extension Simulator {
         checkHistory(of: node)
     }
 
-    /// Commits without telling anybody: the node died in between.
+    /// Commits without an announcement, as if the node had died in between.
     @discardableResult
     package func commitSilently(body: Int = 100) -> ChangeBatch {
         let batch = store.next(body: body, epoch: storeEpoch)
@@ -134,8 +134,8 @@ extension Simulator {
         if since.duration(to: time) >= Self.lagTimeout { readStore(node) }
     }
 
-    /// Every member writes its address into the list, so that one that finds nobody, since
-    /// everybody it was told of has left, needs but reach the store.
+    /// Every member writes its address into the list, so a member whose known peers have all left
+    /// only needs to reach the store.
     private func findOthersInStore(_ node: SimulatedNode) {
         guard node.machine.members.count == 1 else { return node.isolatedTurns = 0 }
         node.isolatedTurns += 1

@@ -41,7 +41,7 @@ package enum SimulatorBench {
         let cluster = Simulator(count, seed: seed, seeds: 3)
         cluster.startAll()
         let joined = cluster.run(until: \.areViewsEqual, atMost: .seconds(60))
-        // What is still being told.
+        // Updates that are still being gossiped.
         _ = cluster.run(until: \.isQuiet, atMost: .seconds(60))
         let settled = clock.now
         let (events, packets, bytes) = (cluster.events, cluster.packets, cluster.bytes)

@@ -1,4 +1,4 @@
-// What the network does to what is sent.
+// Loss, duplication and latency in the simulated network.
 
 internal import Vocabulary
 

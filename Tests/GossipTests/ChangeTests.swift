@@ -227,7 +227,7 @@ import Vocabulary
             cluster.run(for: .seconds(3))
         }
         let node = cluster.nodes[3]
-        // One refusal, one note, some questions further and further apart, and no way past it.
+        // One refusal, one note, some requests at growing intervals, and no progress past it.
         #expect(node.list.refusals == 1)
         #expect(node.notes.count { $0 == .quarantined(poison) } == 1)
         #expect((4...10).contains(node.storeAsked))

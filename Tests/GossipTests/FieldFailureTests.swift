@@ -53,7 +53,7 @@ import Vocabulary
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
 
-    /// Class: nobody dials those that left, though they are back where nobody heard of it.
+    /// Class: members that left are never dialled again, although they have returned unnoticed.
     @Test func `members that left are rediscovered after an unnoticed return`() {
         let cluster = joined(5, seed: 3)
         for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
@@ -250,7 +250,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    /// Class: those who cannot hear accuse those who can.
+    /// Class: members that cannot receive accuse healthy ones.
     @Test func `an accusation by a member that is itself unhealthy causes no suspicion`() {
         let cluster = joined(5, seed: 14)
         guard let accuser = cluster.member(1, seenBy: 0) else { return #expect(Bool(false)) }

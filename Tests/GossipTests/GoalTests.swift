@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What is promised of fifty nodes; each test tells one figure.
+/// The goals for fifty nodes; each test reports one figure.
 @Suite struct `Fifty nodes` {
     /// Fifty nodes that all know each other.
     private func joined(_ seed: UInt64) -> Simulator {
@@ -61,7 +61,8 @@ import Vocabulary
 
     @Test(.tags(.randomized))
     func `split in half converge within five seconds after the partition heals`() {
-        // Whenever that is: who started together must not look for the others at the same time.
+        // At any time: members that started together must not all search for peers at the same
+        // moment.
         for (place, seconds) in [120, 21, 23, 25, 27, 29].enumerated() {
             let cluster = joined(UInt64(place + 1))
             for index in 25..<50 { cluster.nodes[index].island = 1 }

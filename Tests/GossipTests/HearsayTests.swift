@@ -1,4 +1,4 @@
-// What is known of a member before it has spoken for itself.
+// What is known of a member before it has sent its own status.
 
 import Testing
 import Vocabulary

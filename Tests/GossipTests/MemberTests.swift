@@ -1,4 +1,4 @@
-// Who counts among the members.
+// Which peers count as members.
 
 import Gossip
 import Testing

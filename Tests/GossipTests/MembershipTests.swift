@@ -106,7 +106,7 @@ import Vocabulary
             #expect(cluster.state(of: 7, seenBy: 0) == .failed, "seed \(seed)")
             #expect(cluster.state(of: 0, seenBy: 7) == .failed, "seed \(seed)")
             for index in 4..<8 { cluster.nodes[index].island = 0 }
-            // The other side's grave verdicts about our own side must not be believed meanwhile.
+            // Meanwhile the other side's failure verdicts about our side must be ignored.
             var isOwnSideTrusted = true
             let took = cluster.run(
                 until: { cluster in

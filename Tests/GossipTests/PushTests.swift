@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// One member of twenty that gets changes first, and the clock it lives by.
+/// The one member of twenty that gets changes first, and its clock.
 private struct Publisher {
     struct Sent {
         let frames: [Frame]
@@ -80,7 +80,7 @@ private struct Publisher {
         sent.filter { !$0.batches.isEmpty }
     }
 
-    /// The highest revision that each member has been told of, pushed or announced.
+    /// The highest revision that was pushed or announced to each member.
     var told: [PeerAddress: Revision] {
         var told: [PeerAddress: Revision] = [:]
         for packet in sent {
@@ -110,8 +110,8 @@ extension Publisher.Sent {
     }
 }
 
-/// What these are to catch: a lone change that waits, packets that do not fit,
-/// floods that are pushed one by one, and the end of a flood that nobody is told of.
+/// Guards against a single change that waits, oversized packets, bursts that are pushed one by one,
+/// and the end of a burst that is never announced.
 @Suite struct `Pushed changes` {
     @Test func `go out at once from a quiet member, to several others`() {
         var publisher = Publisher()
@@ -174,7 +174,7 @@ extension Publisher.Sent {
         let moments = Set(publisher.pushes.map(\.at)).count
         let span = Duration.microseconds(100) * count
         #expect(moments <= 2 + Int(span / publisher.tuning.pushWindow))
-        // Whoever was told anything later than all else was told of the last one.
+        // The member that got the latest message was sent the last revision.
         let head = publisher.list.position.revision
         #expect(publisher.told.values.count { $0 == head } >= 5)
     }

@@ -30,7 +30,7 @@ import Vocabulary
         machine.members.filter { $0.name != NodeName("n0") }
     }
 
-    /// Wakes `machine` until it asks somebody, at most a second.
+    /// Wakes `machine` until it sends a request, for at most a second.
     private func question(
         of machine: inout GossipMachine,
         _ now: inout MonotonicInstant

@@ -93,7 +93,7 @@ import Testing
             return
         }
         #expect(asked.withLock { $0 } == 0)
-        // Somebody else may, and the connection is kept.
+        // Another caller may, and the connection is kept.
         call.addresses = AddressRule()
         #expect(await problem(call, client) == nil)
         call.addresses = try AddressRule("deny 127.0.0.0/8 ::1")

@@ -67,7 +67,7 @@ final class FailingStream: HTTPBodyStream {
     func cancel() {}
 }
 
-/// Greets and then has nothing until it is cancelled.
+/// Sends one greeting and then nothing until it is cancelled.
 final class QuietStream: HTTPBodyStream {
     let isEndless: Bool
     private let hasGreeted = Atomic(false)
@@ -108,7 +108,7 @@ extension HTTPClientResponse {
     var text: String { String(decoding: body, as: UTF8.self) }
 }
 
-/// A TCP connection that says exactly what a test wants; it blocks, so it has a thread of its own.
+/// A TCP connection that sends exactly the bytes of a test; it blocks, so it has its own thread.
 struct RawConnection: Sendable {
     private let descriptor: Int32
     private let queue = DispatchQueue(label: "raw connection")

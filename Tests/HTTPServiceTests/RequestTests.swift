@@ -233,7 +233,8 @@ import Vocabulary
         server.stop()
     }
 
-    /// No body is sent: whoever is still sending may meet the closed connection before the answer.
+    /// No body is sent, since a client that is still sending may see the connection close before
+    /// the response.
     @Test(arguments: ["", "Expect: 100-continue\r\n"])
     func `by far is answered without being read`(expectation: String) async throws {
         let server = try server()

@@ -207,7 +207,7 @@ import Vocabulary
         await replica.close()
         replica = try Replica(ReplicaSettings(path: folder.database))
         await expectQuarantined(isNew: false)
-        // Sound or not: of this revision only the store's word counts.
+        // Valid or not, this revision is accepted only from the store.
         let error = await #expect(throws: ReplicaError.self) {
             try await replica.applyFromPeer(history.batches)
         }

@@ -21,7 +21,7 @@ import Vocabulary
         feed = ChangeFeed(replica, settings: settings)
     }
 
-    /// Items as words, until the cursor has nothing new for a moment.
+    /// The items as text, until the cursor has nothing new for a moment.
     func drain(_ cursor: FeedCursor) async throws -> [String] {
         var words: [String] = []
         while true {

@@ -1,4 +1,4 @@
-// What a watcher may rely on, and where others' feeds have failed theirs.
+// What a watcher may rely on, and bugs that other systems' watch feeds have had.
 
 import JobList
 import LockLease

@@ -79,7 +79,7 @@ import Vocabulary
         #expect(try await tombstones() == 2)
         #expect(await replica.tombstoneHorizon == .zero)
         for batch in history.batches[100...] { _ = try await replica.apply([batch]) }
-        // Old enough by now, but a member that stands before the second has not heard of it.
+        // Old enough by now, but a member that is still before the second has not received it.
         #expect(try await tombstones() == 1)
         #expect(await replica.tombstoneHorizon == deleted)
         try await replica.keep(neededAfter: later)

@@ -9,10 +9,10 @@ import Vocabulary
 @testable import JobList
 @testable import ListFixtures
 
-/// The disk as a process leaves it that dies while one list takes another one's place.
+/// The state on disk after a process dies while one list replaces another.
 ///
-/// What these are to catch: a copy in the making that is taken for the list, a
-/// list that is gone between closing and renaming, a log that is read with another file.
+/// Guards against a partial copy that is used as the list, a list that is lost between closing and
+/// renaming, and a log that is read with another file.
 @Suite struct InstallationCrashTests {
     private let folder: ListFolder
     private let replica: Replica
@@ -127,7 +127,7 @@ import Vocabulary
 
     @Test func `is never the new list with the old one's log`() async throws {
         _ = try await loaded()
-        // Whoever reads the old file keeps its log from being removed when it is closed.
+        // A reader of the old file keeps its log from being removed when it is closed.
         do {
             let guest = try Connection(path: folder.database)
             try guest.run("BEGIN")

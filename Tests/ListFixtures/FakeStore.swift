@@ -1,4 +1,4 @@
-// A store that only has a list, and answers whatever the test makes of it.
+// A store that has only a job list, with responses that the test controls.
 
 package import LockLease
 package import Synchronization

@@ -42,7 +42,7 @@ import Vocabulary
             id: fixture.request(),
             author: "ann"
         )
-        // What lies at the open end of the range was not in it, and nobody tells what it was.
+        // The open end of the range was excluded, and there is no record of what happened there.
         #expect(
             verdicts == [.starts, .starts, .isUnknown, .starts, .starts, .starts, .isUpcoming]
         )

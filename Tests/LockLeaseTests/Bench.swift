@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// One store seen by two processes, with the words that tests are told in.
+/// One store as two processes see it, with helpers for the tests.
 final class StoreFixture: Sendable {
     static let start = Instant(unixSeconds: 1_800_000_000)
 
@@ -195,7 +195,7 @@ final class StoreFixture: Sendable {
         return try await store.finish(session, completions: [completion])[0]
     }
 
-    /// Expires `session` as somebody who watched its beat.
+    /// Expires `session` as a node that has watched its heartbeat would.
     func expire(_ session: SessionID) async throws {
         for view in try await store.sessions() where view.id == session {
             _ = try await store.expire(session, observed: view.beat)

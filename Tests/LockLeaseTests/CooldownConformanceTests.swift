@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a start that comes too soon after an end, or that never comes.
+/// Guards against a start that comes too soon after an end, or that never comes.
 @Suite struct `A job with a cooldown` {
     private static let spec: Value = ["schedule": "* * * * *", "cooldown": "100s"]
 

@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 import Testing
 
-/// A TCP relay to one port of this machine, which can swallow the answers to chosen requests.
+/// A TCP relay to one local port, which can drop the responses to chosen requests.
 final class CuttingProxy: Sendable {
     enum Cut: Sendable {
         /// The request is passed on; instead of its answer the connection ends.
@@ -67,7 +67,7 @@ final class CuttingProxy: Sendable {
     }
 
     var endpoint: String { "127.0.0.1:\(port)" }
-    /// How many answers have been swallowed.
+    /// How many responses have been dropped.
     var done: Int { plan.withLock { $0.done } }
 
     /// Has the answers to the next `count` requests that hold `needle` be cut off.

@@ -5,7 +5,7 @@ import Vocabulary
 @Suite struct `A dry run of claims` {
     private static let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
 
-    /// What stands in the way of a job's start.
+    /// What blocks a job's start.
     enum Obstacle: CaseIterable {
         case none, overlap, pause, backoff, cooldown, deletedJobInPool, olderStartInPool, rate
         case runningQuota, startsQuota

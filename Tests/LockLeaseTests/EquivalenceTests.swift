@@ -398,7 +398,7 @@ private struct Pair {
         return ("kill", { "\(String(describing: try await $0.kill(order)))" })
     }
 
-    /// What either tells of runs since it was last asked; of one commit in any order.
+    /// The run events of either store since the last call; those of one commit in any order.
     mutating func events() async throws -> ([String], [String]) {
         let told = try await Self.events(of: model, after: &seen.model)
         return (told, try await Self.events(of: real, after: &seen.real))

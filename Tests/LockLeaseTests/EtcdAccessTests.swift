@@ -6,7 +6,7 @@ import Vocabulary
 @testable import EtcdStore
 @testable import LockLease
 
-/// Users, passwords, certificates, and prefixes that somebody else or a later release has written.
+/// Users, passwords, certificates, and prefixes that another program or a later release wrote.
 @Suite(.tags(.integration), .serialized) struct `Access to etcd` {
     private func use(_ settings: EtcdSettings) async -> String {
         let store = EtcdLeaseStore(settings)

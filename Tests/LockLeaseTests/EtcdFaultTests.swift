@@ -6,11 +6,11 @@ import Vocabulary
 @testable import EtcdStore
 @testable import LockLease
 
-/// Answers that are lost between etcd and us: what was done is done once.
+/// Responses that are lost between etcd and the client: each operation takes effect once.
 ///
-/// Mutations that these have caught, each tried: a claim's request not remembered; the repetition
-/// decided afresh; a lost answer told as `unavailable`; an expiry without its nonce; further calls
-/// sent before the store was looked at.
+/// Mutations that these tests were seen to catch: a claim's request not remembered; a retry decided
+/// afresh; a lost response reported as `unavailable`; an expiry without its nonce; further calls
+/// sent before the store was verified.
 @Suite(.tags(.integration)) struct `A lost response from etcd` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
@@ -73,7 +73,7 @@ import Vocabulary
         } catch StoreError.unknown {
             #expect(proxy.done == 2)
         }
-        // Nothing is sent until somebody has looked at what is there.
+        // Nothing is sent until the store has been verified.
         await #expect(throws: StoreError.self) { try await store.pulse() }
         await #expect(throws: StoreError.self) { try await store.renew(SessionID(1)) }
         _ = try await store.identify()

@@ -5,13 +5,12 @@ import Vocabulary
 @testable import EtcdStore
 @testable import LockLease
 
-/// What happens between a decision and its write: the request is held back until others were
-/// faster.
+/// Races between a decision and its write: the request is held back until others have committed.
 ///
-/// Each holds one condition in place, and fails without it (tried): the cursor's, the policy's, the
+/// Each test covers one condition, and was seen to fail without it: the cursor's, the policy's, the
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
-/// takeover; the version in an expiry; the head's in a commit; and that runs are
-/// remembered no longer than their job.
+/// takeover; the version in an expiry; the head's in a commit; and that runs are cached no longer
+/// than their job.
 @Suite(.tags(.integration)) struct `A write in flight` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy

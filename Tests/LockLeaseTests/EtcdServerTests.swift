@@ -152,7 +152,7 @@ import Vocabulary
         try FileManager.default.removeItem(atPath: data)
         try FileManager.default.moveItem(atPath: kept, toPath: data)
         try await server.start()
-        // The connection broke with the old server, and the first look is at an older history.
+        // The connection broke with the old server, and the first read finds an older history.
         try await requireEventually {
             await refusal { try await put(witnessed, id: "3") }.contains("until you accept")
         }

@@ -32,7 +32,7 @@ import Vocabulary
             ]
         )
         #expect(batches.map(\.at) == Array(repeating: StoreFixture.at(60), count: 4))
-        // Whoever was cut off goes on behind the last that they have seen.
+        // A reader that was disconnected resumes after the last event that it saw.
         let seen = batches[1].position
         #expect(try await fixture.other.events(after: seen, limit: 1) == [batches[2]])
         #expect(try await fixture.store.eventHead() >= batches[3].position)
@@ -50,7 +50,7 @@ import Vocabulary
         fixture.advance(to: 120)
         // The job is busy, so this instant is skipped.
         _ = try await fixture.claim(session, fixture.item(job, from: 60, runs: [120]))
-        // Somebody else has been there, so nothing happens.
+        // Another node has claimed it already, so nothing happens.
         _ = try await fixture.claim(session, fixture.item(job, from: 60, runs: [120]))
         try await fixture.store.closeSession(session)
         let lost = try #require(try await fixture.store.run(grant.run))
@@ -74,7 +74,7 @@ import Vocabulary
         let (mine, theirs) = (try await fixture.session("a"), try await fixture.session("b"))
         let jobs = try await makeJobs(count, in: fixture.store)
         fixture.advance(to: 120)
-        // After this the claimant believes to know all cursors.
+        // After this the claimant assumes that it knows all cursors.
         let first = jobs.map { fixture.item($0, runs: [60]) }
         _ = try await fixture.store.claim(mine, id: fixture.request(), items: first)
         let taken = fixture.item(jobs[1], from: 60, runs: [120])

@@ -26,7 +26,7 @@ import Vocabulary
         let late = try await fixture.run(session, busy, from: 360, at: 420)
         try await fixture.finish(session, late, as: .timedOut)
         #expect(try await failures() == [late.run, first.run])
-        // An open run says nothing yet, and a killed one was somebody's wish.
+        // An open run has no outcome yet, and a kill was intended.
         let next = try await fixture.run(session, old, from: 60, at: 480)
         #expect(try await failures() == [late.run, first.run])
         try await fixture.finish(session, next, as: .killed)

@@ -3,7 +3,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// A store that is taken back to what it was, as a restored file or a lost tail would.
+/// A store that is rolled back, as by a restored file or a lost tail.
 @Suite struct `A store that was rolled back` {
     let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
@@ -96,7 +96,7 @@ import Vocabulary
         let item = claim(job, session, at: 60)
         _ = try await store.claim(session, id: RequestID("2"), items: [item])
         await model.restore(backup)
-        // The renewal is a write as well, but must not make up for the one that is gone.
+        // The renewal is a write as well, but must not hide the one that was lost.
         guard case .historyRegressed = await refusal({ try await store.renew(session) }) else {
             Issue.record("the claim was forgotten and nobody noticed")
             return

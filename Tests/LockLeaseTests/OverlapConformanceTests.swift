@@ -110,7 +110,7 @@ import Vocabulary
         let due = try await fixture.due()
         #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(120)])
         #expect(due.map(\.cause) == [.queued])
-        // Whoever waits goes first: a newer instant does not overtake it.
+        // A waiting start goes first: a newer scheduled time does not overtake it.
         fixture.advance(to: 240)
         #expect(
             try await fixture.claim(session, fixture.item(job, from: 180, runs: [240])) == .won([])

@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a second Pod beside the first, and a Pod that nobody finds or kills.
+/// Guards against a second Pod beside the first, and a Pod that nobody finds or kills.
 @Suite struct `The run of a Pod` {
     private static let spec: Value = [
         "schedule": "* * * * *",

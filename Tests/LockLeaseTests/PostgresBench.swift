@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// One PostgreSQL store, seen through a proxy that breaks and by somebody whom nothing happens to.
+/// One PostgreSQL store, accessed both through a faulty proxy and directly.
 struct PostgresFixture {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: ServerProxy
@@ -97,7 +97,7 @@ struct PostgresFixture {
     }
 }
 
-/// Whether `work` fails as `isExpected` says; answers the failure.
+/// Expects `work` to fail as `isExpected` says, and returns the failure.
 @discardableResult
 func expectFailure<Answer>(
     _ isExpected: (StoreError) -> Bool,

@@ -1,4 +1,4 @@
-// Whom a commit of flows holds up in PostgreSQL.
+// Which calls a commit of flows blocks in PostgreSQL.
 
 import Postgres
 import TestSupport

@@ -5,12 +5,11 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What one process waits for that another one holds, and for how long.
+/// Which locks of one process another one waits for, and for how long.
 ///
-/// What these catch, each tried by breaking it: the lock of the list left out, or calendars not
-/// looked at again behind it; cursors written without looking at their turn; a claim that does not
-/// look at its session while it commits; a pending start or a kill that leaves its job's turn as it
-/// was.
+/// Mutations that these tests were seen to catch: the lock of the list left out, or calendars not
+/// rechecked under it; cursors written without checking their turn; a claim that does not check its
+/// session while it commits; a pending start or a kill that leaves its job's turn unchanged.
 @Suite struct `Processes on one PostgreSQL store` {
     private let soon = PostgresFixture.soon
 
@@ -23,7 +22,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        // As a stopped process would leave it: begun, locked, and no further word.
+        // As a stopped process would leave it: begun, locked, and then idle.
         let stopped = try fixture.connection()
         _ = try stopped.run([Step("BEGIN"), Step("UPDATE cursor SET turn=turn")], until: soon)
         let items = [try await fixture.next(job)]
@@ -32,7 +31,7 @@ import Vocabulary
         }
         #expect(error?.description.contains("store locked by rota@elsewhere/7") == true)
         #expect(error?.description.contains("idle in transaction") == true)
-        // The heart beats meanwhile, and the store is neither lost nor in doubt.
+        // Heartbeats continue meanwhile, and the store is neither lost nor in doubt.
         #expect(try await fixture.store.renew(session).beat == Beat(1))
         let timeout = "SELECT set_config('idle_in_transaction_session_timeout', '100ms', false)"
         _ = try stopped.run([Step(timeout)], until: soon)
@@ -66,7 +65,7 @@ import Vocabulary
         )
         let items = [try await fixture.next(job)]
         _ = try await fixture.other.claim(session, id: RequestID("1"), items: items)
-        // Nobody is kept waiting for it, and the later event is not told first.
+        // No writer waits for it, and the later event is not delivered first.
         #expect(try await fixture.store.events(after: start, limit: 10) == [])
         #expect(try await fixture.store.eventHead() <= start)
         _ = try slow.run([Step("COMMIT")], until: soon)
@@ -190,7 +189,7 @@ import Vocabulary
             term: .seconds(10)
         )
         for round in 0..<2 {
-            // The second time the store remembers job and session and does not look first.
+            // The second time the store has job and session cached, and does not read first.
             let item = try await fixture.next(job)
             _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
         }
@@ -212,7 +211,7 @@ import Vocabulary
         let theirs = try await fixture.other.openSession(StoreFixture.node("b"), term: .seconds(10))
         let first = try await fixture.next(job)
         let won = try await fixture.store.claim(mine, id: RequestID("1"), items: [first])
-        // Somebody else ends its run and starts the next one: there is no room now.
+        // Another process ends its run and starts the next one, so there is no room now.
         let grant = try won[0].grant()
         let completion = Completion(
             run: grant.run,

@@ -7,9 +7,9 @@ import Vocabulary
 
 /// Connections that break, most of all between a COMMIT and its answer.
 ///
-/// What these catch, each tried by breaking it: an unknown outcome taken for a failure, or resolved
-/// by a read or under a new request id; a connection used again before somebody has looked at who
-/// answers; a transaction that goes on on another connection than it began on.
+/// Mutations that these tests were seen to catch: an unknown outcome treated as a failure, or
+/// resolved by a read or under a new request id; a connection reused before the server was
+/// identified; a transaction that continues on another connection than it began on.
 @Suite struct `A response lost in transit` {
     @Test(.tags(.integration))
     func `to a claim is recovered by resending the claim`() async throws {
@@ -28,7 +28,7 @@ import Vocabulary
                 try await fixture.store.claim(session, id: id, items: items)
             }
             #expect(fixture.proxy.lossesLeft == 0)
-            // Nothing is sent before somebody has looked at who answers now.
+            // Nothing is sent before the server has been identified again.
             await expectFailure(\.isUnavailable) {
                 try await fixture.store.claim(session, id: id, items: items)
             }
@@ -155,7 +155,7 @@ import Vocabulary
         #expect(try await fixture.store.renew(session).beat == Beat(1))
         fixture.proxy.loseAnswers(with: "UPDATE 1")
         await expectFailure(\.isUnknown) { try await fixture.store.renew(session) }
-        // The other threads of the store know as well that somebody must look first.
+        // The store's other threads also know that the server must be identified first.
         await expectFailure(\.isUnavailable) { try await fixture.store.sessions() }
         await expectFailure(\.isUnavailable) { try await fixture.store.pulse() }
         _ = try await fixture.store.identify()

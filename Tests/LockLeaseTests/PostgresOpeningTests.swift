@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What a schema must be before anybody writes to it, and what is said of one that is not.
+/// What a schema must look like before it is written to, and the errors otherwise.
 @Suite struct `A schema for a PostgreSQL store` {
     private let soon = PostgresFixture.soon
     let url: String
@@ -167,7 +167,7 @@ import Vocabulary
         async let news = fixture.store.pulse(after: seen, within: .forever)
         _ = try await fixture.other.addManualStart(job.key, id: RequestID("1"), author: "ann")
         #expect(try await news.pendingStarts == seen.pendingStarts + 1)
-        // Whoever has seen less than there is does not wait.
+        // A caller that has not seen the latest state does not wait.
         let later = try await fixture.store.pulse(after: seen, within: .forever)
         #expect(later.pendingStarts == seen.pendingStarts + 1)
         let waiting = Task { try await fixture.store.pulse(after: later, within: .forever) }

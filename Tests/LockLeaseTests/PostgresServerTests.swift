@@ -9,9 +9,9 @@ import Vocabulary
 
 /// Servers that stop, lose power, are restored, or wait for a standby: a server for each test.
 ///
-/// What these catch, each tried by breaking it: a store used again without a look at its history;
-/// a commit believed that no standby has confirmed; a call without a deadline; a claim that was
-/// acknowledged before it was on the disk.
+/// Mutations that these tests were seen to catch: a store reused without a check of its history; a
+/// commit trusted that no standby has confirmed; a call without a deadline; a claim that was
+/// acknowledged before it was on disk.
 @Suite struct `A PostgreSQL server that` {
     let folder = PostgresServer.folder()
     let url: String
@@ -40,7 +40,7 @@ import Vocabulary
             await expectFailure(\.isUnavailable) { try await fixture.other.identify() }
         }
         try await PostgresServer.start(in: folder)
-        // It answers again, but nobody has asked yet who answers.
+        // It responds again, but has not been identified yet.
         await expectFailure(\.isUnavailable) { try await fixture.other.renew(session) }
         await eventually("it is found") { (try? await fixture.other.identify()) != nil }
         #expect(try await fixture.other.renew(session).beat == Beat(1))
@@ -171,7 +171,7 @@ import Vocabulary
             return impatient
         }
         await eventually("the same store recovers") { (try? await impatient.identify()) != nil }
-        // Here somebody ends the waiting: the commit is done, as it says, but on one machine only.
+        // The wait is cancelled here: the commit is done, as reported, but on one machine only.
         _ = try await fixture.other.identify()
         let cancelling = Task { [url] in try await Self.cancelWaiting(at: url) }
         let error = await expectFailure(\.isUnknown) {
@@ -224,7 +224,7 @@ import Vocabulary
     }
 }
 
-/// How far somebody has got, for somebody else to see.
+/// The progress of one task, for another to read.
 private final class Progress: Sendable {
     let claims = Atomic(0)
     let isDone = Atomic(false)

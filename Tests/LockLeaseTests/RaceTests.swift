@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// Several connections to one file at once; `flock` tells them apart as it would processes.
+/// Several connections to one file at once; `flock` treats them as separate processes.
 @Suite struct `Concurrent claims` {
     @Test(.tags(.integration))
     func `win each scheduled time exactly once, with growing fences`() async throws {

@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a repair that works on another instant, or runs what it should not.
+/// Guards against a repair that works on another instant, or runs what it should not.
 @Suite struct `A repair` {
     private let line: [String: Value] = [
         "a": [:], "b": ["after": "a"],

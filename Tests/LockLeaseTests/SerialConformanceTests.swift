@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a step that reads what the next instant has written.
+/// Guards against a step that reads what the next instant has written.
 @Suite struct `Serial execution` {
     private let line: [String: Value] = [
         "a": ["overlap": "allow"], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
@@ -333,7 +333,7 @@ import Vocabulary
     }
 }
 
-/// What these are to catch: a job that runs by a success of another instant than its own.
+/// Guards against a job that runs by a success of another instant than its own.
 @Suite struct `A precondition` {
     private let pay: [String: Value] = [
         "a": [:], "pay": ["after": "a", "schedule": "@hourly", "within": "30s"],

@@ -20,7 +20,7 @@ import Vocabulary
         #expect(try await fixture.session() > first)
     }
 
-    /// Only a store on the same host can tell that.
+    /// Only a store on the same host can detect that.
     @Test(arguments: [BackEnd.model, .sqlite])
     func `are replaced at once when their process is gone`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)

@@ -4,8 +4,7 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct `A rate` {
-    /// The milliseconds at which a greedy claimant starts runs, who comes up to `lateness` too
-    /// late.
+    /// The milliseconds at which a greedy claimant that is up to `lateness` late starts runs.
     private func starts(_ rate: StartRate, lateness: Int, periods: Int64) -> [Int64] {
         var random = SeededGenerator(seed: UInt64(rate.count))
         var bytes: [UInt8]?

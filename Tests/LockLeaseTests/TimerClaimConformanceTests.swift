@@ -1,4 +1,4 @@
-// Who may claim which timers, and how they are kept.
+// Which node may claim which timers, and how they are retained.
 
 import LockLease
 import Manifests

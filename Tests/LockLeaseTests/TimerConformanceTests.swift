@@ -1,4 +1,4 @@
-// What every store makes of timers.
+// The behaviour of timers that every store must have.
 
 import LockLease
 import Manifests

@@ -1,4 +1,4 @@
-// What a timer tells its handler, and what it keeps of the handler's work.
+// What a timer passes to its handler, and what it keeps of the handler's work.
 
 import LockLease
 import Testing

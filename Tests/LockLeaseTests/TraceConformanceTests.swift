@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a task that is told another trace than its run shows, or a wrong tree.
+/// Guards against a task that gets another trace than its run shows, and against a wrong tree.
 @Suite struct `The trace of a run` {
     private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowFixture {
         var flow = try await FlowFixture(backEnd, specs)

@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a value that is lost or changed between two steps without a word.
+/// Guards against a value that is silently lost or changed between two steps.
 @Suite struct `A value in a chain` {
     private func reading(_ names: String..., more: Value = [:]) -> Value {
         let variables = zip(0..., names).map { ("V\($0)", Value.string("{{after.a.\($1)}}")) }

@@ -1,4 +1,4 @@
-// Lines of logs, and how much of them is kept, in few words.
+// Short constructors for log lines and retention limits.
 
 package import LogSink
 package import Vocabulary

@@ -77,8 +77,7 @@ extension LogSink {
     }
 }
 
-/// Has two writers of one log take turns, of whom the first has lines that wait whenever it notices
-/// the other.
+/// Alternates two writers of one log; the first has buffered lines whenever it detects the other.
 func expectLinesOfBoth(
     _ one: some LogSink,
     _ other: some LogSink,
@@ -94,7 +93,7 @@ func expectLinesOfBoth(
             _ = try await one.append([.out(text)], to: run)
         }
         _ = try await other.append([.out("other \(number)")], to: run)
-        // Whoever reads does not wait.
+        // A reader does not wait.
         _ = try await other.read(run, from: 0, limit: 0)
         expected += ["one \(number)", "waiting \(number)", "other \(number)"]
     }

@@ -1,4 +1,4 @@
-// What a copy of a log needs: who keeps it, pages that can be trusted, and what is missing.
+// What a copy of a log needs: its holder, validated pages, and a record of gaps.
 
 import Documents
 import LogFixtures

@@ -29,7 +29,7 @@ import Vocabulary
     }
 }
 
-/// One call, and what it answers in words.
+/// One call, and its result as text.
 private enum RandomCall {
     case open(RunID, UID, Retention)
     case append(LogBatch, RunID, at: Int64?)

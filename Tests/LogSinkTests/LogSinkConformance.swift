@@ -61,7 +61,7 @@ import Vocabulary
         }
         let page = try await sink.read(run, from: 0, limit: 10_000)
         #expect(page.end == 23)
-        // As members tell each other.
+        // In the form that members send to each other.
         let told = try #require(LogPage(page.value))
         #expect(told.lines.map(\.line) == lines && (told.next, told.end) == (23, 23))
         let first = LogPage(try await sink.read(run, from: 0, limit: 1).value)

@@ -1,4 +1,4 @@
-// Who removes logs from a central log store, and how the logs of earlier releases are counted.
+// Which process prunes a central log store, and how the logs of earlier releases are counted.
 
 import LogSink
 import Postgres

@@ -1,4 +1,4 @@
-// What counts as a word about progress or a result, and what is plain output.
+// Which lines set progress or a result, and which are plain output.
 
 import LogFixtures
 import LogSink

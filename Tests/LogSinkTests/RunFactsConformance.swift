@@ -1,4 +1,4 @@
-// What runs say of themselves, in every back end, and as documents.
+// The progress and results of runs, in every back end and as documents.
 
 import LogFixtures
 import LogSink

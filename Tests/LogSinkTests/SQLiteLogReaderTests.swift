@@ -19,7 +19,7 @@ import Vocabulary
         path = folder.path + "/logs.db"
     }
 
-    /// Reads to the end of the log, waiting as often as need be; each read that had news.
+    /// Reads to the end of the log, waiting as needed, and returns each read that had new output.
     private static func follow(_ reader: any LogReader, _ run: RunID) async throws -> [String] {
         var reads: [String] = []
         var offset: Int64 = 0

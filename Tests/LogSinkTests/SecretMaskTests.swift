@@ -71,7 +71,7 @@ import Vocabulary
 
     /// By comparing every secret at every place.
     private static func covered(_ text: [UInt8], _ secrets: [[UInt8]]) -> [UInt8] {
-        // For each byte the number of the stretch that covers it.
+        // For each byte, the number of the range that covers it.
         var ranges: [Range<Int>] = []
         for end in 1...text.count {
             for secret in secrets where text[..<end].suffix(secret.count) == secret[...] {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these are to catch: a short log that reads otherwise than a long one, or has a line twice.
+/// Guards against a short log that reads otherwise than a long one, or has a line twice.
 @Suite struct `A log that is stored whole` {
     private let folder: TemporaryFolder
     private let job = UID("a1")

@@ -17,7 +17,7 @@ import Vocabulary
             "HostRule/HostRuleReader.swift",
         ],
         "row_limit": [
-            // The runner's words with its own child.
+            // The runner's messages to its own child.
             "SQL/SQLRequest.swift"
         ],
         "time_zone": [
@@ -31,7 +31,7 @@ import Vocabulary
             "Jobs/Job+Fields.swift", "Alerts/PolicySpec.swift", "editor/object-layout.js",
             // The library for applications sees nothing of the server; a test of its own compares.
             "RotaWorker/Handler.swift",
-            // What a run is told, in templates and in the worker protocol.
+            // The values that a run gets, in templates and in the worker protocol.
             "RunVariable.swift", "RunOrder+Offer.swift", "Endpoints+Work.swift",
             "RotaWorker/Wire.swift",
         ],

@@ -1,4 +1,4 @@
-// Fields that a job sets where nothing obeys them.
+// Fields that a job sets where they have no effect.
 
 import Fields
 import Manifests

@@ -107,7 +107,7 @@ import Vocabulary
         #expect(paused.paused(reason: "", at: at(20)).pause?.until == nil)
         let other = paused.paused(reason: "b", until: at(95), at: at(20))
         #expect(other.pause?.until == at(95))
-        // What has ended is no longer told.
+        // What has ended is no longer reported.
         #expect(
             other.paused(reason: "c", at: at(93)).resumed(from: "c", at: at(94)).pause
                 == Pause(reason: "b", since: at(10), until: at(95))

@@ -1,4 +1,4 @@
-// Schedules in words, cycles, and the notes on classic slips.
+// Schedules in words, cycles, and the notes on common mistakes.
 
 import CronEval
 import Fields

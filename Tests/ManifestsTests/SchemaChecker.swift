@@ -3,9 +3,9 @@
 import Testing
 import Vocabulary
 
-/// Holds values against a schema.
+/// Validates values against a schema.
 final class SchemaChecker {
-    /// Keywords that ask nothing, or that another one looks at.
+    /// Keywords that require nothing, or that are checked with another one.
     private static let silent: Set = [
         "$comment", "$schema", "title", "description", "default", "examples", "definitions",
         "patternErrorMessage", "then", "else",

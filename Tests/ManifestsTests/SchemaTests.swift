@@ -1,4 +1,4 @@
-// The JSON Schema of manifests, beside the readers that it speaks for.
+// Compares the JSON Schema of manifests with the readers that it describes.
 
 import Documents
 import Fields

@@ -1,4 +1,4 @@
-// Documents made from a table's description by chance: right ones, and ones with mistakes.
+// Random documents generated from a table's description, both valid and invalid.
 
 import Fields
 import Vocabulary

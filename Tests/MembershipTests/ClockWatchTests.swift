@@ -1,4 +1,4 @@
-// When a member doubts its own clock.
+// When a member distrusts its own clock.
 
 import Gossip
 import Testing

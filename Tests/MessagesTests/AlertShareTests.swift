@@ -49,7 +49,7 @@ extension AlertMachine {
         ended(failure(of: job, in: tenant, second: second), of: spec)
     }
 
-    /// What each call tells until nothing is left; a new notifier makes every call.
+    /// What each call sends until nothing is left; a new notifier makes every call.
     fileprivate mutating func rounds(atMost limit: Int = 100) -> [[Message]] {
         let now = start.advanced(by: .seconds(60))
         var rounds: [[Message]] = []

@@ -45,7 +45,7 @@ private func run(
 }
 
 extension AlertMachine {
-    /// Takes in an end as a member of 0.2.0 tells it.
+    /// Processes an end as a member of 0.2.0 reports it.
     mutating func ended(_ run: RunRecord, of job: JobSpec?) {
         handleEnd(RunEnd(run, .unrecorded, job: job))
     }
@@ -55,7 +55,8 @@ extension AlertMachine {
         rules = MessagesTests.rules(policy)
     }
 
-    /// Who hears of trouble (`ada`) and of its end (`ada ok`); each time from what was stored.
+    /// The recipients of an alert (`ada`) and of its recovery (`ada ok`), each time from stored
+    /// state.
     fileprivate mutating func notified(
         _ second: Int,
         after runs: RunRecord...,

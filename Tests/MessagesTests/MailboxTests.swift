@@ -1,4 +1,4 @@
-// Whom a mail may be from and for.
+// Which senders and recipients a mail may have.
 
 import Testing
 import Vocabulary

@@ -4,7 +4,7 @@ import Vocabulary
 @testable import LockLease
 @testable import Messages
 
-/// What these are to catch: a job that is called well while it is not, or the other way round.
+/// Guards against a failing job that is reported as healthy, and the other way round.
 @Suite struct `A job's health` {
     /// One job without any policy, whose runs are claimed in the order of their fences.
     private struct RunSequence {
@@ -169,7 +169,7 @@ import Vocabulary
             )
             runSequence.end(run)
             #expect(runSequence.open == (fence == 6 ? [.failed] : []))
-            // Else the notifier would not be told of the run that ends the row.
+            // Otherwise the notifier would not get the run that ends the series.
             #expect(runSequence.alerts.watched == (fence == 3 ? [] : [runSequence.name]))
         }
         #expect(runSequence.alerts.incidents.values.map(\.reason.code) == ["always-replaced"])

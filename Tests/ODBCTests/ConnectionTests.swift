@@ -137,7 +137,7 @@ import Testing
         let canceller = statement.canceller
         let isOver = Gate()
         let helper = Task.detached {
-            // Until it is heard: the statement may not have reached the server yet.
+            // Repeated until it takes effect: the statement may not have reached the server yet.
             while !isOver.isOpen {
                 canceller.cancel()
                 await Task.yield()

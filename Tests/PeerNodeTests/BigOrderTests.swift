@@ -1,4 +1,4 @@
-// What these are to catch: one tenant's orders that hold up trust, kills, or another's orders.
+// Guards against one tenant's orders that hold up trust, kills, or another's orders.
 
 import Foundation
 import LockLease

@@ -1,4 +1,4 @@
-// A try on its way from the notifier to a runner, on this node or on another.
+// The delivery of one send attempt from the notifier to a runner, on this node or on another.
 
 import Gossip
 import Messages

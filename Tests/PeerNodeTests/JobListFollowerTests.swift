@@ -1,4 +1,4 @@
-// What a node's scheduler is told of the list, also when the list has to be read again.
+// Which list updates a node's scheduler gets, also when the list has to be read again.
 
 import ListFixtures
 import CronEval
@@ -68,9 +68,9 @@ import Vocabulary
                 return told.jobs == ["a", "b", "c"] && told.calendars == ["x", "y"]
                     && told.isDraining
             }
-            // What a first reading tells needs no taking back.
+            // A first read has nothing to remove.
             #expect(await holder.loads == 1)
-            // The log that would have told of the deletions is no more.
+            // The log that contained the deletions has been compacted.
             var later = WrittenList(after: 40)
             let second = later.write(["b", "d"], calendars: ["y"], isDraining: nil)
             try await replica.install(second.records, at: second.position)
@@ -193,7 +193,7 @@ import Vocabulary
     }
 }
 
-/// Notes what a follower tells.
+/// Records the updates that a follower delivers.
 private actor RecordingConsumer: JobListConsumer {
     struct RecordedUpdate: Equatable {
         var jobs: Set<String> = []
@@ -212,7 +212,7 @@ private actor RecordingConsumer: JobListConsumer {
     private(set) var told = RecordedUpdate()
     private(set) var takenBack: [String] = []
     private(set) var loads = 0
-    /// Those that were told of as the whole list's.
+    /// The calendars that were delivered as part of the whole list.
     private(set) var loadedCalendars: [String] = []
     private var found: Set<String> = []
 
@@ -277,7 +277,7 @@ private actor RecordingConsumer: JobListConsumer {
 private struct WrittenList {
     private var head = Position.start
 
-    /// `revisions`: How many commits there were that nobody here has heard of.
+    /// `revisions`: How many commits there were that this node has not received.
     init(after revisions: UInt64 = 0) {
         guard revisions > 0 else { return }
         head = Position(

@@ -1,4 +1,4 @@
-// What a node carries between its parts, also while its store is slow or away.
+// The events that a node passes between its parts, also while its store is slow or unavailable.
 
 import Foundation
 import Gossip
@@ -46,7 +46,7 @@ import Vocabulary
         return parts
     }
 
-    /// Carries news while `work` is done.
+    /// Forwards events while `work` runs.
     private func carrying(_ work: (NodeContext) async throws -> Void) async throws {
         let parts = try await parts()
         let carrying = Task { await parts.routeEvents() }
@@ -75,7 +75,7 @@ import Vocabulary
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }
             store.gate.open()
-            // What was heard of meanwhile is asked for once.
+            // Notifications that arrived meanwhile cause one request.
             try await requireEventually { store.asked == 2 }
         }
         #expect(store.asked == 2)
@@ -96,7 +96,7 @@ import Vocabulary
             trust(parts, for: .seconds(3_600))
             try await requireEventually { store.failures.withLock { $0 } == 0 }
             #expect(!FileStore.exists(folder + "/session"))
-            // A renewal every now and then, as in life.
+            // A renewal every now and then, as in production.
             try await requireEventually {
                 trust(parts, for: .seconds(3_600))
                 return FileStore.exists(folder + "/session")
@@ -104,7 +104,7 @@ import Vocabulary
         }
     }
 
-    /// A node that stops looks at these two, and then closes its session.
+    /// A node that stops checks these two, and then closes its session.
     @Test func `an end that has left the dispatcher is with the completions at once`() async throws
     {
         let parts = try await parts()
@@ -163,7 +163,7 @@ import Vocabulary
     }
 }
 
-/// Answers nothing before it is let go, and then says first that it is away, so many times.
+/// Blocks until it is released, and then first reports itself unavailable a given number of times.
 private final class SlowStore: PartialStore {
     let failures = Mutex(0)
     let gate = Gate()

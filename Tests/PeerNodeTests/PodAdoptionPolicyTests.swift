@@ -3,7 +3,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-/// What these are to catch: a Pod that wanders between nodes, and one that nobody takes.
+/// Guards against a Pod that wanders between nodes, and one that nobody takes.
 @Suite struct `The adoption of Pods` {
     private var adoptionPolicy = PodAdoptionPolicy()
     private var pod = PodReference(site: PodTask(anyOf: "prod").site, name: "a-r1")

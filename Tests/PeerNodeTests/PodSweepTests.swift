@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-/// What these are to catch: a healthy Pod that is removed, or an exit code that nobody has read.
+/// Guards against a healthy Pod that is removed, or an exit code that nobody has read.
 @Suite struct `The garbage collection of Pods` {
     private let store = InMemoryLeaseStore { .epoch }
     private let job = UID("uid-a")

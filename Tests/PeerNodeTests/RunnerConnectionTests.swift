@@ -1,4 +1,4 @@
-// A node's line to its runner: nothing ordered is lost, nothing is run twice.
+// A node's connection to its runner: no order is lost, and none is run twice.
 
 import Documents
 import Foundation
@@ -264,7 +264,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { reports.map(\.exit) == [.code(4), .code(4)] }
         let late = RunOrder.shell("exit 5")
         await link.start(late)
-        // It answers in order: by now it has heard the order.
+        // It answers in order, so by now it has received the order.
         _ = await link.callback(
             late.grant.run,
             token: "",
@@ -425,7 +425,7 @@ final class RunnerFixture: Sendable {
         try await fix()
     }
 
-    /// Opens a door for the manager.
+    /// Starts a runner server for the manager.
     func fix() async throws {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
         settings.protocolVersions = words
@@ -439,7 +439,7 @@ final class RunnerFixture: Sendable {
         try await runnerServer.open(world.manager)
     }
 
-    /// Closes the door: nobody hears of this runner, and it goes on.
+    /// Closes the server, so that the runner is unreachable but keeps running.
     func cut() async {
         await relay.runnerServer?.close()
         relay.runnerServer = nil
@@ -460,7 +460,7 @@ final class RunnerFixture: Sendable {
     }
 }
 
-/// Greets its node, and says nothing else.
+/// Completes the handshake with its node, and sends nothing else.
 final class UnresponsiveRunner: Sendable {
     private let channel = Mutex<LineChannel?>(nil)
     private let received = Mutex(false)
@@ -511,7 +511,7 @@ final class UnresponsiveRunner: Sendable {
     }
 }
 
-/// Carries a manager's reports to the door that is open.
+/// Forwards a manager's reports to the server that is currently open.
 final class ReportRelay: Sendable {
     private let current = Mutex<RunnerServer?>(nil)
 

@@ -1,4 +1,4 @@
-// How long a runner keeps its node's session from passing for dead.
+// How long a runner keeps its node's session from being declared dead.
 
 import LockLease
 import Platform

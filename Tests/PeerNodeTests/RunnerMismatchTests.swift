@@ -1,4 +1,4 @@
-// What these are to catch: a runner from before an upgrade that is taken for one of today.
+// Guards against a runner from before an upgrade that is taken for one of today.
 
 import API
 import Foundation

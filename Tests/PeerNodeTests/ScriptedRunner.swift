@@ -4,7 +4,7 @@ import Runner
 import Synchronization
 import Vocabulary
 
-/// Greets every node and notes what it hears; all else it says only when the test has it do so.
+/// Answers every handshake and records requests; it sends nothing else unless the test says so.
 final class ScriptedRunner: Sendable {
     private struct State {
         var channel: LineChannel?
@@ -25,7 +25,7 @@ final class ScriptedRunner: Sendable {
         }
     }
 
-    /// The numbers of the pings that it has heard.
+    /// The numbers of the pings that it has received.
     var questions: [Int64] {
         received.compactMap { if case .ping(let number) = $0 { number } else { nil } }
     }
@@ -60,7 +60,7 @@ final class ScriptedRunner: Sendable {
         loop.call { [self] in state.withLock(\.channel)?.send(line) }
     }
 
-    /// Has it answer the next ping as soon as it hears it, without waiting for the test.
+    /// Makes it answer the next ping on receipt, without waiting for the test.
     func answerNextQuestion() {
         state.withLock { $0.answersNextQuestion = true }
     }

@@ -1,4 +1,4 @@
-// How a node learns whom it serves, and who sends what it does not.
+// How a node learns which tenants it serves, and which node sends the messages of the others.
 
 import Gossip
 import Messages

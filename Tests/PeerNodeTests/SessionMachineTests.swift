@@ -158,7 +158,8 @@ import Vocabulary
         for second in 1...5 {
             _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
         }
-        // The store was away for half a minute; whoever is back first must not end all others.
+        // The store was down for half a minute; the first node to return must not expire all
+        // others.
         for second in 35...47 {
             #expect(machine.renewAndObserve(view(beat), at: .boot + .seconds(second)).isEmpty)
         }

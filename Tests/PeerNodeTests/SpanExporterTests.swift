@@ -11,7 +11,7 @@ import Vocabulary
 /// Store and collector of one exporter.
 private final class ExporterFixture: Sendable {
     let reads = Mutex(0)
-    /// `nil`: the collector is away.
+    /// `nil`: the collector is unavailable.
     let answer = Mutex<(status: Int, body: String)?>(nil)
 
     func exporter() -> SpanExporter {

@@ -1,4 +1,4 @@
-// Nodes whose time zone databases differ are told of once.
+// Nodes whose time zone databases differ are reported once.
 
 import PeerNode
 import Testing

@@ -1,4 +1,4 @@
-// Who cannot look does not say that nobody is left.
+// A failed process scan must not be taken to mean that no process is left.
 
 import Foundation
 import Platform

@@ -1,4 +1,4 @@
-// Calls and log lines whose duration somebody else decides.
+// Calls and log writes that may block for any length of time.
 
 import Glibc
 import Platform

@@ -58,7 +58,7 @@ final class CgroupTests: Sendable {
         let root = try CgroupRoot(named: "rota-below-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }
         let group = try root.makeFolder(named: "01RUN")
-        // Forked before the word: a TERM that comes while the shell forks would miss it.
+        // Forked before it prints, because a TERM that arrives while the shell forks would miss it.
         var command = ChildCommand.shell(
             """
             mkdir \(group.path)/own; echo $$ >\(group.path)/own/cgroup.procs
@@ -68,7 +68,7 @@ final class CgroupTests: Sendable {
         command.cgroup = group
         let watch = Watch()
         let child = try ChildProcess.spawn(command, on: loop) { watch.add($0) }
-        // A zombie would keep the testing library from hearing the end of any later exit test.
+        // A zombie would keep the testing library from seeing the end of any later exit test.
         defer { child.release() }
         try await requireEventually { watch.result.text(.out) == "up\n" }
         #expect(group.isPopulated && group.processIDs.contains(child.processID))

@@ -54,7 +54,7 @@ final class ChildProcessTests: Sendable {
         child.endTree(.kill)
         try await requireEventually { ProcessTable.entry(of: child.processID)?.isZombie ?? true }
         child.release()
-        // An unreaped child would keep the testing library from hearing of its own.
+        // An unreaped child would keep the testing library from seeing its own children exit.
         #expect(ProcessTable.entry(of: child.processID) == nil)
         gate.open()
     }
@@ -198,7 +198,8 @@ final class ChildProcessTests: Sendable {
         let watch = Watch()
         let script = "echo first; setsid sh -c 'echo $$ >&2; exec sleep 600' & exit 0"
         let child = try spawn(.shell(script), watch)
-        // A tree remembers whom it has once seen in the session, so nobody looks before this.
+        // A tree remembers every process that it has seen in the session, so nothing scans before
+        // this.
         try await requireEventually { watch.result.text(.err).hasSuffix("\n") }
         let holder = try #require(Int32(watch.result.text(.err).dropLast()))
         defer { kill(holder, SIGKILL) }

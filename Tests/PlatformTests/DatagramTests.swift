@@ -2,8 +2,8 @@ import Platform
 import TestSupport
 import Testing
 
-/// What these are to catch: a datagram read at another one's place or length, a
-/// sender's address of the wrong one, a refused address that takes the others with it.
+/// Guards against a datagram read at another one's place or length, a sender's address of the wrong
+/// one, a refused address that takes the others with it.
 @Suite struct `Many datagrams at a time` {
     private static let longest = 600
 

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these catch, each tried by breaking it: a wake-up spared that was needed, a timer that
+/// Mutations that these tests were seen to catch: a needed wake-up that is skipped, a timer that
 /// waits for a later one, descriptors that starve while calls keep coming.
 @Suite struct `A loop` {
     @Test

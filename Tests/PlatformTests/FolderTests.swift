@@ -1,4 +1,4 @@
-// Folders that are nobody's business but their owner's.
+// Folders that only their owner may access.
 
 import Foundation
 import Platform

@@ -1,4 +1,4 @@
-// A member takes more open files than it hands on.
+// A member raises its own limit of open files, but not that of its children.
 
 import Foundation
 import Platform

@@ -1,4 +1,4 @@
-// Who belongs to a run, told from made-up tables.
+// Which processes belong to a run, decided from synthetic process tables.
 
 import Platform
 import Testing

@@ -2,8 +2,8 @@ import Platform
 import TestSupport
 import Testing
 
-/// What these are to catch: bytes in the wrong order or the wrong half, a kind
-/// of address that is missed, an IPv4 host that is another one when it is seen from IPv6.
+/// Guards against bytes in the wrong order or the wrong half, a kind of address that is missed, an
+/// IPv4 host that is another one when it is seen from IPv6.
 @Suite struct `A socket address` {
     @Test(arguments: [
         ("192.0.2.1:7946", "192.0.2.1:7946"), ("0.0.0.0:0", "0.0.0.0:0"),

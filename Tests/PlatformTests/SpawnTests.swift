@@ -1,4 +1,4 @@
-// What a child can be told beyond program and folder: user, limits, and whose end is its own.
+// Spawn options beyond program and folder: user, limits, and ending with the parent.
 
 import Foundation
 @testable import Platform

@@ -1,4 +1,4 @@
-// Daemons that do all they can not to be found.
+// Daemons that try to escape detection.
 
 import Foundation
 import Platform

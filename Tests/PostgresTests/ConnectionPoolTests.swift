@@ -1,4 +1,4 @@
-// Who gets a connection, and what becomes of those that nobody needs.
+// Which caller gets a connection, and what happens to idle ones.
 
 import TestSupport
 import Testing

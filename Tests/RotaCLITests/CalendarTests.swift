@@ -33,7 +33,7 @@ import Vocabulary
 
         """
 
-    /// Days off and days that are only observed, told apart in their descriptions alone.
+    /// Days off and days that are only observed, which differ only in their descriptions.
     private static let observances = """
         BEGIN:VCALENDAR
         VERSION:2.0

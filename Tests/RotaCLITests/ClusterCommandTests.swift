@@ -184,7 +184,7 @@ import Vocabulary
         #expect(await late.rota("cluster", "key", "add", "-q") == .done)
         let asked = late.calls.count { $0.method == "GET" }
         #expect(asked == 41)
-        // Forty looks at the list are one line here.
+        // Forty polls of the list are one line here.
         let lines = late.transcript.split(separator: "\n", omittingEmptySubsequences: false)
         var told: [Substring] = []
         for line in lines where line != told.last || line.isEmpty { told.append(line) }

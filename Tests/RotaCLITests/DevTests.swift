@@ -45,7 +45,7 @@ import Vocabulary
     }
 }
 
-/// What these are to catch: a command that goes to another cluster than its caller means.
+/// Guards against a command that goes to another cluster than its caller means.
 @Suite struct `The context of a development cluster` {
     private let url = "http://127.0.0.1:8480"
 

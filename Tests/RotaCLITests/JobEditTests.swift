@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// Texts that were kept, taken up after somebody else has changed the job.
+/// Saved edits that are resumed after another user has changed the job.
 @Suite struct JobEditTests {
     /// A master with jobs that change as the test says.
     private final class Master: Sendable {
@@ -17,7 +17,7 @@ import Vocabulary
 
         private let job = Mutex(Job())
 
-        /// What somebody else makes of the job.
+        /// The other user's change to the job.
         func change(to spec: String) {
             job.withLock { job in
                 job.version += 1

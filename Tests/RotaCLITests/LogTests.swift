@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// Following across trouble, deadlines, and what a search says of itself.
+/// Following a log across failures, deadlines, and the summary of a search.
 @Suite struct LogTests {
     private let id = Canned.runID
 

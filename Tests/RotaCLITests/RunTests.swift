@@ -86,7 +86,7 @@ import Vocabulary
         )
         #expect(await waits.rota("job", "run", "etl", "--wait") == .done)
         #expect(waits.transcript.contains("attempt 1 failed, exit 3; waiting a second"))
-        // Claimed between the look at runs and the look at starts.
+        // Claimed between the read of runs and the read of starts.
         let quick = script(
             routes.merging([
                 "GET /v1/jobs/etl/runs": [first, first, Canned.json(Canned.list(later))],

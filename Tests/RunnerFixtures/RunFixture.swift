@@ -12,7 +12,7 @@ internal import TestSupport
 internal import Testing
 package import Vocabulary
 
-/// One life of a manager in a folder of its own, or in that of a previous life.
+/// One lifetime of a manager, in its own folder or in that of a previous manager.
 package final class RunFixture: Sendable {
     package let loop = EventLoop(name: "runs")
     package let sink: any LogSink
@@ -62,7 +62,7 @@ package final class RunFixture: Sendable {
 
     deinit {
         loop.stop()
-        // Nobody hears of their ends any more.
+        // Their ends are no longer reported.
         for spare in manager.spareIDs {
             kill(spare, SIGKILL)
             _ = waitpid(spare, nil, 0)

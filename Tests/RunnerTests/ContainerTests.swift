@@ -1,4 +1,4 @@
-// Containers without podman: the order of its calls, its words, and what the host allows.
+// Containers without podman: the order of its calls, its arguments, and what the host allows.
 
 import Platform
 import Testing

@@ -1,4 +1,4 @@
-// A log store that is away when a test says so.
+// A log store that is unavailable when a test says so.
 
 import LogFixtures
 import LogSink

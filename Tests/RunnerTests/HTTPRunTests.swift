@@ -163,7 +163,7 @@ import Vocabulary
         }
         #expect(try await HTTPRunFixture(see, http).ending() == .exit(.httpStatus(200)))
         #expect(http.calls.last?.method == "GET" && http.calls.last?.body.isEmpty == true)
-        // Without a word about redirects, a request with effects follows none.
+        // Without a redirect setting, a request with side effects follows none.
         let plain = task("https://a.example/see") { $0.method = "POST" }
         #expect(try await HTTPRunFixture(plain, http).ending() == .exit(.httpStatus(303)))
     }
@@ -230,7 +230,7 @@ extension HTTPRunnerTests {
                 return
             }
             #expect(said?.contains(why ?? "?") == (why == nil ? nil : true))
-            // A second word is taken and changes nothing.
+            // A second callback is accepted and changes nothing.
             #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
         }
     }
@@ -281,7 +281,7 @@ extension HTTPRunnerTests {
     }
 }
 
-/// One runner with what it says.
+/// One HTTP run with its output and reports.
 private final class HTTPRunFixture: Sendable {
     let loop = EventLoop(name: "trial")
     let order: RunOrder

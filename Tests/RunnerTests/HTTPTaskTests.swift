@@ -1,4 +1,4 @@
-// HTTP tasks through the manager, with a world that answers as told.
+// HTTP tasks through the manager, with scripted responses.
 
 import Documents
 import HTTPClient

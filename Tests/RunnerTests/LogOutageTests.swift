@@ -1,4 +1,4 @@
-// Output while the log store is away: kept, tried again, and never twice.
+// Output during an outage of the log store is buffered, retried, and never stored twice.
 
 import Foundation
 import LockLease
@@ -89,7 +89,7 @@ struct LogOutageTests {
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        // The first life goes on trying, at a sink that stays away.
+        // The first runner keeps retrying at a sink that stays unavailable.
         let second = try RunFixture(sink: sink.logs, folder: first.folder)
         #expect(await second.manager.adoptOrphans() == 0)
         let log = try await second.log(of: order)
@@ -110,7 +110,7 @@ struct LogOutageTests {
     }
 }
 
-/// One log and a sink that is away, by a clock that the test holds.
+/// One log and an unavailable sink, with a clock that the test controls.
 @Suite struct RunLogTests {
     private let run = RunID("01RUN0000000000000000000A")
     private var now = MonotonicInstant(sinceBoot: .seconds(1))

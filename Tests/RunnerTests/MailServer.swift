@@ -1,4 +1,4 @@
-// A mail server on loopback that tells how each mail has come.
+// A mail server on loopback that reports how each mail arrived.
 
 import Glibc
 import TestSupport

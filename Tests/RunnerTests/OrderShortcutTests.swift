@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Runner
 
-/// What these are to catch: bytes that are passed on and say too much, or the wrong thing.
+/// Guards against bytes that are passed on and say too much, or the wrong thing.
 @Suite struct `An order with a cached encoding` {
     private var order = RunOrder.shell("echo \"é\"")
 

@@ -1,4 +1,4 @@
-// Kills of work that another machine does: only its own word proves the end.
+// Kills of work on another machine: only that machine's confirmation proves the end.
 
 import HTTPClient
 import LockLease

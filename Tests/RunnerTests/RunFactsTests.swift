@@ -1,4 +1,4 @@
-// What tasks say of themselves on its way to the log store.
+// How the progress and results of tasks reach the log store.
 
 import LockLease
 import LogSink

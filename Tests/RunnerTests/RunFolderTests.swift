@@ -1,4 +1,4 @@
-// Scripts and files on the real system: where they lie, whose they are, and that they go.
+// Scripts and files on the real system: their location, their owner, and their removal.
 
 import Foundation
 import LockLease
@@ -30,7 +30,7 @@ import Vocabulary
         return try RunFixture(host: host, folder: folder.path("data"))
     }
 
-    /// Those of another life of `world`'s runner.
+    /// The folders of another process of `world`'s runner.
     private func folders(of world: RunFixture) -> RunFolders {
         let log = DaemonLog(name: "test", minimumLevel: .error)
         return RunFolders(in: place, dataFolder: world.folder, log: log)

@@ -1,4 +1,4 @@
-// What a runner finds of its former life, whatever state the file is in.
+// What a runner recovers from its predecessor's journal, whatever state the file is in.
 
 import RunnerFixtures
 import Documents

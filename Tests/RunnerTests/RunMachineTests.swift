@@ -1,4 +1,4 @@
-// Transcripts of one run's life: every way it can end.
+// Transcripts of one run's lifecycle, for every way it can end.
 
 import Platform
 import Runner

@@ -282,7 +282,7 @@ struct RunManagerTests {
         #expect(count.withLock(\.self) == 0)
         await world.manager.rely(on: nil)
         try await requireEventually { count.withLock(\.self) > 0 }
-        // None of them hears TERM, so nobody has looked whether they are gone.
+        // All of them ignore TERM, so nothing has checked whether they are gone.
         #expect(count.withLock(\.self) == 1)
         for order in orders { await world.manager.kill(order.kill(grace: .zero)) }
         for order in orders { #expect(try await world.report(of: order).state == .lost) }

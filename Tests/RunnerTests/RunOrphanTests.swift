@@ -1,4 +1,4 @@
-// What a previous life left behind is ended, and nobody else.
+// The leftover processes of a previous runner are terminated, and no others.
 
 import Foundation
 import LockLease
@@ -34,7 +34,7 @@ final class RunOrphanTests: Sendable {
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
-        // The first life still hears of its run's end, so the second has a log of its own.
+        // The first runner still sees its run's end, so the second has its own log.
         let second = try RunFixture(folder: folder)
         try await second.sink.open(order.grant.run, job: order.grant.key.job, keep: Retention())
         #expect(await second.manager.adoptOrphans() == 1)
@@ -45,7 +45,8 @@ final class RunOrphanTests: Sendable {
         let report = try await second.report(of: order)
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended")
-        // The first life notes the end as well, in the same file, and forgets it once it is told.
+        // The first runner also records the end in the same file, and forgets it once it is
+        // reported.
         _ = try await first.report(of: order)
         try await requireEventually { second.journal.isEmpty }
         #expect(await second.manager.adoptOrphans() == 0)

@@ -1,4 +1,4 @@
-// What a node and its runner say to one another, as bytes.
+// The encoding of the messages between a node and its runner.
 
 import Documents
 import LockLease

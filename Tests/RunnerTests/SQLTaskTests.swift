@@ -212,7 +212,7 @@ import Vocabulary
 
     @Test func `a driver that hangs is abandoned at KILL`() async throws {
         let world = try RunFixture()
-        // A server that takes the connection and never says a word.
+        // A server that accepts the connection and never responds.
         let silent = try SilentServer()
         let task = SQLTask(
             connection: "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=\(silent.port);"

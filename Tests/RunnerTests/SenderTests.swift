@@ -1,4 +1,4 @@
-// One try at a provider on loopback: its requests, its deadline, and whose fault a failure is.
+// One attempt at a provider on loopback: its requests, its deadline, and the cause of a failure.
 
 import Documents
 import HTTPClient

@@ -1,4 +1,4 @@
-// What shell tasks may say of themselves, through the manager and on the real system.
+// The options of shell tasks, through the manager and on the real system.
 
 import Foundation
 import LockLease

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Runner
 
-/// What these are to catch: a line that waits for its run's end, and an end told before its log.
+/// Guards against a line that waits for its run's end, and an end that is reported before its log.
 @Suite struct `The log of a short run` {
     private let now = MonotonicInstant(sinceBoot: .zero)
     private let run = RunID("R")

@@ -1,4 +1,4 @@
-// A server that takes connections and says nothing.
+// A server that accepts connections and never responds.
 
 import Foundation
 import Glibc
@@ -24,7 +24,7 @@ final class SilentServer: Sendable {
         port = Int(UInt16(bigEndian: address.sin_port))
     }
 
-    /// Answers one request, reads the next on the same connection, and stops without a word.
+    /// Answers one request, reads the next on the same connection, and stops without responding.
     func answerOnceAndDie() {
         Thread.detachNewThread { [self] in
             let connection = accept(descriptor, nil, nil)
@@ -61,6 +61,6 @@ final class SilentServer: Sendable {
         hangUpAtNextRequest(accept(descriptor, nil, nil))
     }
 
-    /// Resets whoever is still connected or waiting.
+    /// Resets all open and waiting connections.
     func stop() { close(descriptor) }
 }

@@ -1,4 +1,4 @@
-// Specs that are remembered on their way to the runner.
+// Specs that are cached on their way to the runner.
 
 import Testing
 import Vocabulary

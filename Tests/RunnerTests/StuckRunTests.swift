@@ -16,7 +16,7 @@ import Vocabulary
 struct StuckRunTests {
     @Test func `children that survive the kill of their parent`() async throws {
         let world = try RunFixture()
-        // Children of children, some in groups and sessions of their own, none of which hears TERM.
+        // Grandchildren, some in their own groups and sessions, all of which ignore TERM.
         let order = RunOrder.shell(
             """
             trap '' TERM

@@ -3,7 +3,7 @@ import Scheduler
 import Testing
 import Vocabulary
 
-/// Missed runs: at what pace they are made up for, and what becomes of a day slept through.
+/// Missed runs: the rate at which they are caught up, and what happens after a day's suspend.
 @Suite struct `Catching up` {
     private func settings(rate: Int) -> SchedulerSettings {
         var settings = SchedulerSettings()
@@ -62,7 +62,7 @@ import Vocabulary
         let wait = second.at(1.51, .cursors([uid: time(-350)]))
         #expect(wait.hasPrefix("wake 1.7") || wait.hasPrefix("wake 1.8"), "\(wait)")
         #expect(second.at(1.9, .deadlineReached).hasPrefix("read job"))
-        // It did not get on: somebody has to.
+        // It made no progress, so another node has to.
         #expect(second.at(1.91, .cursors([uid: time(-350)])).hasPrefix("claim c1: job -350"))
     }
 

@@ -4,7 +4,7 @@ import Vocabulary
 
 @testable import Scheduler
 
-/// Who takes part in the race for a job, and in which order.
+/// Which nodes compete for a job, and in which order.
 @Suite struct `Eligibility for a job` {
     private let names = ["a", "b", "c", "d"].map { NodeName($0) }
     private let shard = VirtualShard(number: 17)

@@ -6,7 +6,7 @@ import LockLease
 import Scheduler
 import Vocabulary
 
-/// How badly things go.
+/// The rates of faults.
 struct FleetFaults {
     /// In percent of the calls to the store.
     var refused = 0
@@ -21,15 +21,15 @@ struct FleetFaults {
     var clockOffset: Int64 = 0
 }
 
-/// The simulation: nodes, their messages, and what the judge has to know.
+/// The simulation: nodes, their messages, and what the checks need to know.
 struct Fleet {
     struct Node {
         var machine: SchedulerMachine
         var session: Int
         var isUp = true
-        /// Counts restarts: messages to a former life are dropped.
+        /// Counts restarts, so that messages to a previous process are dropped.
         var life = 0
-        /// Until then it stands still; its messages wait.
+        /// It is paused until then, and its messages wait.
         var stalledUntil: Int64 = 0
         var offset: Int64 = 0
         var open = 0
@@ -129,7 +129,7 @@ struct Fleet {
 
     // MARK: What happens from outside
 
-    /// Commits a job's new state; nodes hear of it after delays of their own.
+    /// Commits a job's new state; each node receives it after its own delay.
     mutating func edit(
         _ uid: UID,
         period: Int64?,
@@ -232,7 +232,7 @@ struct Fleet {
         now = end
     }
 
-    /// What is on its way to the store gets there although its sender stands still.
+    /// A request in flight reaches the store although its sender is paused.
     private func isForNode(_ message: Message) -> Bool {
         switch message {
         case .claim, .read, .crash, .restart: false

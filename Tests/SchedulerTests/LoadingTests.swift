@@ -235,7 +235,7 @@ import Vocabulary
         new[0].job.spec.schedule = "at noon"
         _ = node.at(2, .load(page(new, isLast: false)))
         #expect(node.machine.status.jobs == 20)
-        // Told of in between, and not in what was read of the list.
+        // Delivered in between, and not part of the list that was read.
         _ = node.at(2, .put([Transcript.entry("late")]))
         _ = node.at(3, .load(page([], isFirst: false)))
         #expect(node.machine.status.jobs == 16)

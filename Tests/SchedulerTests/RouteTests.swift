@@ -3,7 +3,7 @@ import Scheduler
 import Testing
 import Vocabulary
 
-/// Who goes first, as one scheduler sees it: routes, doubts about nodes, passes, the stagger.
+/// Which node goes first, as one scheduler sees it: routes, unhealthy nodes, passes, the stagger.
 @Suite struct `One scheduler among others` {
     private let uid = UID("job")
     private let shard = VirtualShard(of: UID("job"))
@@ -85,7 +85,7 @@ import Vocabulary
         #expect(full.at(10, .deadlineReached) == "pass 10; wake 11")
         // Once is enough.
         #expect(full.at(10.1, .deadlineReached) == "wake 11.100")
-        // Others have had their turn: it looks before it claims.
+        // Others have had their turn, so it reads before it claims.
         #expect(full.at(10.15, .slots(free: 1)) == "read job; wake 11.150")
         #expect(claims(full.at(10.16, .cursors([uid: time(1)]))))
     }
@@ -154,7 +154,7 @@ import Vocabulary
         #expect(line.contains("start job 10"), "\(line)")
         var first = node(0, sticky)
         _ = first.at(2, .ran([LastNode(job: uid, node: ranked[1], fence: FencingToken(5))]))
-        // An older word changes nothing.
+        // An older announcement changes nothing.
         _ = first.at(3, .ran([LastNode(job: uid, node: ranked[0], fence: FencingToken(4))]))
         #expect(first.at(10, .deadlineReached).hasPrefix("wake 10."))
         // Where it ran is gone: the first of the others, once it is known.
@@ -214,7 +214,7 @@ import Vocabulary
             $0[ranked[2]]?.running = 5
         }
         #expect(claims(second.at(10, .deadlineReached)))
-        // A later word about loads counts, without a change of members.
+        // A later update of loads counts, without a change of members.
         var busy = ranked.map { Candidate(name: $0) }
         for index in busy.indices { busy[index].slots = 10 }
         busy[1].running = 10

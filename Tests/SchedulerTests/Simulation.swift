@@ -24,9 +24,9 @@ final class Simulation {
         var machine: SchedulerMachine
         var session: SessionID
         var isUp = true
-        /// Messages to a node that stands still wait until then.
+        /// Messages to a paused node wait until then.
         var stalledUntil: Int64 = 0
-        /// A former life's messages are dropped.
+        /// Messages of a previous process are dropped.
         var life = 0
         var offset: Int64
         var freeSlots = 50
@@ -117,7 +117,7 @@ final class Simulation {
         return Node(machine: machine, session: session, offset: offset)
     }
 
-    /// Tells a new or restarted node all it has to know.
+    /// Sends a new or restarted node its initial state.
     private func announce(_ index: Int) {
         let members = nodes.indices.filter { nodes[$0].isUp }.map { Candidate(name: Self.name($0)) }
         for other in nodes.indices where nodes[other].isUp {
@@ -130,7 +130,7 @@ final class Simulation {
 
     // MARK: The list
 
-    /// Commits a job and tells every node, each after a delay of its own.
+    /// Commits a job and notifies every node, each after its own delay.
     func put(_ job: Job, named name: String) async throws {
         let key = ObjectKey(tenant: "t", kind: .job, name: name)
         let batch = try await store.commit(

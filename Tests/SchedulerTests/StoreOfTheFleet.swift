@@ -1,4 +1,4 @@
-// A store in a few dozen lines, with what the fleet's judge has to know afterwards.
+// A minimal store, which records what the fleet's checks need afterwards.
 
 import LockLease
 import Vocabulary
@@ -55,7 +55,7 @@ struct FleetStore {
         return sessions
     }
 
-    /// Answers whether the session lives.
+    /// Returns whether the session is alive.
     mutating func renew(_ session: Int, at now: Instant) -> Bool {
         guard isLive(session, at: now) else { return false }
         renewals[session] = now

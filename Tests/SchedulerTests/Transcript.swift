@@ -1,4 +1,4 @@
-// One scheduler under a pen: every event gives one line that says what came of it.
+// A transcript of one scheduler: every event gives one line with the resulting actions.
 
 import CronEval
 import LockLease
@@ -123,7 +123,7 @@ struct Transcript {
 }
 
 extension Transcript {
-    /// Makes a node that takes part: members, slots and trust are told at second 0.
+    /// Makes an active node, which gets members, slots and trust at second 0.
     static func node(
         _ rank: Int = 0,
         of count: Int = 1,

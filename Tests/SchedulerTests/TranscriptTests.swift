@@ -130,7 +130,7 @@ import Vocabulary
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
         let first = node.request("c1")
-        // It was taken, its answer lost, and now the store is away.
+        // It was committed, its response was lost, and now the store is unavailable.
         _ = node.at(10.01, .claimUnknown(first))
         #expect(node.at(10.1, .deadlineReached) == "claim c1: job 1→10 +10; wake 11.100")
         #expect(node.at(10.11, .claimRefused(first)).hasPrefix("wake 10."))
@@ -304,7 +304,7 @@ import Vocabulary
         for second in 6...60 {
             #expect(!node.at(Double(second), .deadlineReached).contains("claim"), "\(second)")
         }
-        // There is room now; and while the claim is away the store says so once more.
+        // There is room now, and the store reports that again while the claim is in flight.
         _ = node.at(61, .pendingStarts([start]))
         #expect(node.at(61.4, .deadlineReached).hasPrefix("claim c2: job trigger 7"))
         _ = node.at(61.41, .pendingStarts([start]))

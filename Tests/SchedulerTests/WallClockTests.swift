@@ -3,13 +3,13 @@ import Scheduler
 import Testing
 import Vocabulary
 
-/// Who has a wrong wall clock does no harm, and goes on when it is right again.
+/// A node with a wrong wall clock does no harm, and resumes when the clock is right again.
 @Suite struct `A node whose wall clock is wrong` {
     private let uid = UID("job")
 
     private func time(_ seconds: Double) -> Instant { Transcript.instant(seconds) }
 
-    /// A node that has heard that its clock is five minutes ahead of the store's.
+    /// A node that has learned that its clock is five minutes ahead of the store's.
     private func ahead(_ policy: MisfirePolicy) -> Transcript {
         var node = Transcript.node()
         node.step = .seconds(300)
@@ -72,7 +72,7 @@ import Vocabulary
         _ = node.at(10, .deadlineReached)
         let claim = node.at(10.01, .cursors([uid: time(1)]))
         #expect(claim == "claim c1: job 1→10 +10; wake 311.010", "\(claim)")
-        // Nobody has objected: its word counts.
+        // The store has not objected, so the node's clock counts.
         var alone = Transcript.node()
         _ = alone.at(1, .put([Transcript.entry { $0.spec.misfire = .skip }]))
         alone.step = .seconds(300)

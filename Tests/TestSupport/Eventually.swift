@@ -49,9 +49,9 @@ package func requireEventually(
     }
 }
 
-/// Rests for as long as the question took, up to half a second.
+/// Sleeps for as long as the check took, up to half a second.
 ///
-/// Many questions start a program. Asked without rest, they take the cores from what is awaited.
+/// Many checks start a program. Without a pause they would take the cores from what is awaited.
 private func rest(atLeast least: Duration, since asked: ContinuousClock.Instant) async throws {
     try await Task.sleep(for: max(least, min(asked.duration(to: .now), .milliseconds(500))))
 }

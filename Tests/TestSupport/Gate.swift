@@ -1,8 +1,8 @@
-// A place where tests and what they test wait for one another.
+// A synchronisation point for tests and the code under test.
 
 internal import Synchronization
 
-/// Something that happens once, and those who wait for it.
+/// A one-time event that tasks can wait for.
 package final class Gate: Sendable {
     private struct State {
         var isOpen = false

@@ -7,8 +7,7 @@ package import Testing
 /// The trait `.reapsLeftovers`, which every exit test needs.
 ///
 /// The testing library asks the kernel for *any* child that has ended, and leaves alone one that is
-/// not its own. So it hears of the same zombie again and again, and never of the exit test's
-/// process.
+/// not its own. So it sees the same zombie again and again, and never the exit test's process.
 package struct Leftovers: SuiteTrait, TestTrait, TestScoping {
     /// How long a zombie is left to its owner: a test that runs beside this one may be about to
     /// ask.

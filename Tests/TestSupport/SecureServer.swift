@@ -1,4 +1,4 @@
-// A server that speaks only to those with a certificate.
+// A server that requires a client certificate.
 
 internal import Foundation
 internal import Testing

@@ -49,8 +49,8 @@ package final class ServerProxy: Sendable {
         set { state.withLock { $0.isMute = newValue } }
     }
 
-    /// Cuts the connection, `times` times over, on which the server's answer has the words `mark`
-    /// in it; that answer is lost.
+    /// Drops the connection, up to `times` times, on which the server's response contains `mark`;
+    /// that response is lost.
     package func loseAnswers(with mark: String, times: Int = 1) {
         state.withLock {
             $0.answerMark = Array(mark.utf8) + [0]

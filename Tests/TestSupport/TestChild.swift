@@ -36,7 +36,7 @@ package final class TestChild: Sendable {
     }
 
     private struct State {
-        /// `nil` once it has ended, since its number may then be somebody else's.
+        /// `nil` once it has ended, since its process id may then be reused.
         var process: ChildProcess?
         var printed: [ChildStream: [UInt8]] = [:]
         var code: Int32 = -1

@@ -1,7 +1,7 @@
 import Testing
 import Vocabulary
 
-/// To Swift a sign with an accent behind it is another character; a shell sees the sign.
+/// Swift treats a character with a combining accent as a different one, but a shell does not.
 @Suite struct `A character with a combining mark` {
     @Test(arguments: [("", "\u{301}"), ("\u{600}", "")])
     func `cannot end the quotes of a shell's word`(before: String, after: String) {

@@ -1,4 +1,4 @@
-// A lease that its runner cannot go on with ends only when no handler can be left.
+// A lease that its runner cannot continue ends only when no handler can still be running.
 
 import Testing
 import Vocabulary

@@ -1,13 +1,13 @@
-// Runs simulated clusters under many seeds, one seed again, or with mistakes on purpose.
+// Runs simulated clusters under many seeds, under one seed, or with injected bugs.
 
 internal import ClusterSimulator
 internal import Glibc
 
 /// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
-/// runs scenarios whose troubles each seed draws; `--seed SEED …` runs one and tells its story;
+/// runs scenarios whose faults each seed draws; `--seed SEED …` runs one and prints its trace;
 /// `--troubles drawn,alerts` adds notifiers to those, `drawn,repairs` a chain that is repaired, and
-/// `drawn,timers` timers; `drawn,settings` edits every field of schedules;
-/// `mutants [COUNT] [WORD…]` counts the seeds that each mistake takes to be found.
+/// `drawn,timers` timers; `drawn,settings` edits every field of schedules; `mutants [COUNT]
+/// [WORD…]` counts the seeds that are needed to detect each injected bug.
 @main
 struct SimulateCluster {
     static func main() async {
@@ -97,7 +97,7 @@ struct SimulateCluster {
                 next += 1
                 group.addTask {
                     let outcome = make(seed).run()
-                    // The same seed must tell the same story; a sample is told twice.
+                    // The same seed must give the same trace, so a sample is run twice.
                     let isSame = seed % 50 != 0 || make(seed).run() == outcome
                     return (seed, outcome, isSame)
                 }

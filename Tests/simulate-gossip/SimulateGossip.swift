@@ -3,7 +3,7 @@
 internal import GossipSimulator
 internal import Glibc
 
-/// `simulate-gossip [--seeds COUNT] [--from SEED]` runs scenarios whose troubles each seed draws;
+/// `simulate-gossip [--seeds COUNT] [--from SEED]` runs scenarios whose faults each seed draws;
 /// `--seed SEED [--nodes COUNT] [--faults WORD,…]` runs one; `bench [COUNT]` measures.
 @main
 struct SimulateGossip {
@@ -55,7 +55,7 @@ struct SimulateGossip {
                     printLine("  \(violation.prefix(600))")
                 }
             }
-            // The same seed must tell the same story; a sample is told twice.
+            // The same seed must give the same trace, so a sample is run twice.
             if seed % 100 == 0 {
                 let again = Scenario(seed: seed, nodes: nodes, faults: faults).run()
                 if again != outcome {

@@ -21,7 +21,7 @@ private struct BulkMember {
     let address: String
 }
 
-/// Members of one test, in a folder that goes with it.
+/// The members of one test, in a folder that is removed with this object.
 private final class BulkCluster: Sendable {
     let folder: ListFolder
     let key = SecretKey.random()
@@ -172,7 +172,7 @@ private final class BulkCluster: Sendable {
                 break
             }
         }
-        // The sound one asks the store as well, and is told that it is right.
+        // The healthy member asks the store as well, which confirms its replica.
         #expect(await sound.driver.audit(with: NodeName("hurt")) == 0)
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 1)
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 0)

@@ -202,7 +202,7 @@ struct `Gossip on loopback` {
         let local = try #require(SocketAddress("127.0.0.1:0"))
         let tap = try Socket.datagrams(at: local)
         let place = try #require(tap.localAddress)
-        // A knocks at its seed, which is our tap; what it says there is meant for anybody.
+        // A contacts its seed, which is our tap; what it sends there is addressed to any member.
         try await testCluster.start("a", seeds: [place.description]) {
             $0.tuning.redialInterval = .milliseconds(100)
         }

@@ -45,7 +45,7 @@ final class Gate: Sendable {
 
 /// A copy of the list in memory that remembers when it got where.
 final class MemoryList: ReplicatedList {
-    /// Whoever reads a page of the whole list passes here.
+    /// Every read of a page of the whole list passes this gate.
     let pages = Gate()
 
     private struct State {
@@ -199,7 +199,7 @@ final class MemoryList: ReplicatedList {
     }
 }
 
-/// A list on its way into a ``MemoryList``.
+/// A snapshot that is being installed into a ``MemoryList``.
 actor MemoryInstallation: ListInstallation {
     private var done = InstallProgress()
     private(set) var records: [ObjectKey: ObjectRecord] = [:]
@@ -222,7 +222,7 @@ actor MemoryInstallation: ListInstallation {
     }
 }
 
-/// Everything a driver told its shell.
+/// Everything that a driver reported to its shell.
 final class DriverEventLog: Sendable {
     private let news = Mutex<[GossipUpdate]>([])
 
@@ -250,7 +250,7 @@ struct Peer {
     var address: String { "127.0.0.1:\(driver.boundPort)" }
 }
 
-/// Peers of one test, in a folder that goes with it.
+/// The peers of one test, in a folder that is removed with this object.
 final class PeerCluster {
     let folder: String
     let key = SecretKey.random()
@@ -308,7 +308,7 @@ final class PeerCluster {
     }
 }
 
-/// Whether `condition` comes true within `limit`; looks again whenever others have run.
+/// Whether `condition` becomes true within `limit`; rechecks whenever other tasks have run.
 func eventually(
     within limit: Duration = .deadline,
     _ condition: () async -> Bool
@@ -316,7 +316,7 @@ func eventually(
     let deadline = SystemClock.monotonic.advanced(by: limit)
     while SystemClock.monotonic < deadline {
         if await condition() { return true }
-        // Two milliseconds of somebody else's turn; the deadline, not this, decides.
+        // Yields for two milliseconds; only the deadline decides the result.
         await withCheckedContinuation { continuation in
             SharedLoop.loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(2))) {
                 continuation.resume()

@@ -7,14 +7,14 @@ import Vocabulary
 
 @testable import Membership
 
-/// What the shell does beside the machine; these are to catch a list's own news that stays
-/// at home, a place for a guest that is never given back, a host that is there and not told of.
+/// What the shell does around the machine; guards against local changes that are not forwarded, a
+/// transfer slot that is never released, and a reachable host that is not reported.
 @Suite(.tags(.integration), .serialized)
 struct `A gossip shell` {
     @Test(arguments: [1, 7, 60, 300])
     func `forwards changes that its list received by another path`(count: Int) async throws {
         let testCluster = try PeerCluster()
-        // Nobody hears of it by being asked whether it is alive.
+        // No member learns of it through a probe.
         for name in ["a", "b", "c"] {
             try await testCluster.start(name) { $0.tuning.probeInterval = .seconds(3_600) }
         }
@@ -27,7 +27,7 @@ struct `A gossip shell` {
             await eventually { peers.allSatisfy { $0.list.current == first.list.current } }
         )
         #expect(peers.allSatisfy { $0.list.records == first.list.records })
-        // The news of one is no news to it when the others have it, nor is what is long past.
+        // A change that the others already have is not forwarded, nor is an old one.
         for peer in peers { peer.driver.listMoved(to: peer.list.current) }
         peers[1].driver.listMoved(to: .start)
         let next = peers[2].list.next()
@@ -72,7 +72,7 @@ struct `A gossip shell` {
             }
             #expect(chunk.count == 10 && chunk.position == full.list.current)
         }
-        // Both hang up in the middle; somebody else has their places.
+        // Both disconnect in the middle, and other peers get their slots.
         #expect(await eventually { if case .chunk? = await ask() { true } else { false } })
         await guest.closeAll()
         await testCluster.stopAll()

@@ -5,8 +5,8 @@ import Vocabulary
 
 @testable import Membership
 
-/// What these are to catch: one seal for two packets to the same address, packets
-/// that change places or are left for later, a stranger's packet that others get as well.
+/// Guards against one ciphertext for two packets to the same address, packets that are reordered or
+/// left for later, and an unknown peer's packet that others get as well.
 @Suite struct `Packets of one event` {
     private let addresses: [SocketAddress]
     private let one: [Frame]
@@ -71,7 +71,7 @@ import Vocabulary
         var sealer = Sealer()
         outbox.add(one, to: addresses[0]) { sealer.seal($0) }
         outbox.add(encrypted: [99], to: addresses[1])
-        // Not with the stranger's, which may be cut short, nor past it with the first.
+        // Not merged with the unknown peer's, which may be truncated, nor across it with the first.
         outbox.add(one, to: addresses[2]) { sealer.seal($0) }
         let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1], [99], [2]])

@@ -97,7 +97,7 @@ import Vocabulary
         #expect(try await finding(copied.head) == .sameStore)
         #expect(try await finding(copied.head, from: "clone:1") == .unproven)
         #expect(try await finding(copied.head, at: "clone:1") == .unproven)
-        // An earlier release would believe this process even if it were a copy.
+        // An earlier release would trust this process even if it were a copy.
         #expect(try await finding(copied.head, of: "old", from: "old:1") == .unproven)
     }
 }

@@ -28,7 +28,7 @@ private struct KeyedMember {
     }
 }
 
-/// Members with one store, in folders that go with the yard.
+/// Members with one store, in folders that are removed with this object.
 private final class KeyCluster {
     let testCluster: PeerCluster
     let store = InMemoryLeaseStore(clock: { SystemClock.wall })
@@ -99,7 +99,7 @@ private final class KeyCluster {
         await member.replica.close()
     }
 
-    /// What the list's news would make every member do.
+    /// Does on every member what a change of the list would trigger.
     func lookAll() async {
         for name in members.keys.sorted() { await members[name]?.manager.sync() }
     }
@@ -148,7 +148,7 @@ struct `Key rotation` {
             let key = ObjectKey(tenant: "t\(number % 3)", kind: kind.objectKind, name: "n\(number)")
             values[key] = .string(String(repeating: "\(number) ", count: number < 6 ? 30_000 : 1))
         }
-        // Another master has written them, and this one's copy has not heard of it.
+        // Another master has written them, and this one's replica has not received that.
         let edits = values.map { key, value in
             let sealed = EncryptedValues.encrypt(["v": value], for: key, by: old.vault)
             let body = Array(#"{"sealed":"\#(sealed)","spec":{}}"#.utf8)
@@ -275,7 +275,7 @@ struct `Key rotation` {
         _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(id).removing(.first)
         }
-        // It does not look into the store: only gossip, under a key that is gone.
+        // It does not read the store, and only gossips under a key that was removed.
         let late = try await testCluster.start("late", looks: false)
         #expect(await eventually { master.driver.counters.unknownKeys > 0 })
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })

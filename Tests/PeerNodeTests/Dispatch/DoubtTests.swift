@@ -1,4 +1,4 @@
-// When a node doubts its own clock or its own list, and what comes of it.
+// When a node distrusts its own clock or its own list, and what follows.
 
 import Gossip
 import Testing

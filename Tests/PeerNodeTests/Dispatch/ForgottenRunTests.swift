@@ -111,7 +111,7 @@ import Vocabulary
     }
 }
 
-/// Tells of an open run, but not at once.
+/// Reports an open run after a delay.
 private final class LateStore: PartialStore {
     let isOpen = Mutex(true)
     private let failures: Mutex<Int>
@@ -130,7 +130,7 @@ private final class LateStore: PartialStore {
     }
 }
 
-/// Grants every claim, and keeps the answers back until its gate is open.
+/// Grants every claim, and holds the responses until its gate is open.
 private final class HeldStore: PartialStore {
     static let session = SessionID(7)
     static let revision = Revision.zero

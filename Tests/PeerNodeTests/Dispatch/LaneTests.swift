@@ -245,7 +245,7 @@ import Vocabulary
         await completions.add(item("plain", .plain))
         await completions.add(item("bank", .flows(tenant: "bank")))
         try await requireEventually { recorded.withLock { $0 } == ["plain", "bank"] }
-        // As from somebody who takes the run for forgotten.
+        // As from a caller that considers the run forgotten.
         #expect(await completions.has(RunID("shop-1")))
         await completions.add(item("shop-1", .plain, as: .lost))
         store.gate.open()
@@ -325,7 +325,7 @@ private final class SmallStore: PartialStore {
     }
 }
 
-/// Answers no end of the tenant `shop` before it is let go.
+/// Blocks every end of the tenant `shop` until it is released.
 private final class StalledTenantStore: PartialStore {
     let gate = Gate()
     let states = Mutex<[RunState]>([])

@@ -1,4 +1,4 @@
-// Who takes part in the race for runs, as one of them sees it.
+// Which nodes compete for runs, as one of them sees it.
 
 import Gossip
 import Testing
@@ -45,7 +45,7 @@ import Vocabulary
         #expect(race.map(\.isStale) == [true, false])
         #expect(race.map(\.isRunnerUnresponsive) == [true, false])
         #expect(race.map(\.isClockSkewed) == [true, false])
-        // Half the way there and back is doubt; of its own clock it has none.
+        // Half the round trip is uncertainty; its own clock has none.
         #expect(race.map(\.clockOffset) == [.zero, .seconds(2)])
     }
 }

@@ -3,7 +3,7 @@
 import LockLease
 import Vocabulary
 
-/// A store that says of every call which a test leaves out that it is away.
+/// A store that reports itself unavailable for every call that a test does not implement.
 protocol PartialStore: LeaseStore {}
 
 extension PartialStore {

@@ -1,5 +1,4 @@
-// When a node asks for pending starts: no pending start is left without somebody who will ask for
-// it.
+// When a node polls for pending starts, so that none is overlooked.
 
 import LockLease
 import PeerNode

@@ -1,4 +1,4 @@
-// What a node hears of its store's pending starts, however many there are.
+// What a node learns of its store's pending starts, however many there are.
 
 import Foundation
 import JobList
@@ -57,7 +57,7 @@ import Vocabulary
     }
 }
 
-/// Has pending starts, and a pulse that says nothing of their being done with.
+/// Has pending starts, and a pulse that does not change when they are handled.
 private final class ManyStarts: PartialStore {
     private let waiting: Mutex<[PendingStart]>
     private let count = Mutex(0)

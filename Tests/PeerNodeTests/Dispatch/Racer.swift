@@ -1,4 +1,4 @@
-// A node's part in the race, with a store that its test has made.
+// A node's dispatcher, with a store that the test provides.
 
 import CronEval
 import JobList
@@ -9,7 +9,7 @@ import Runner
 import Scheduler
 import Vocabulary
 
-/// A dispatcher whose jobs are due every second, and around it nothing but the store.
+/// A dispatcher whose jobs are due every second, connected to nothing but the store.
 struct DispatcherFixture: Sendable {
     private let loop = EventLoop(name: "racer")
     private let me = NodeName("n1")

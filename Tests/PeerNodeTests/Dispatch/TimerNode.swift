@@ -100,7 +100,7 @@ struct TimerNode {
         store.timers(.page(Self.uid, state, after: nil, limit: .max))
     }
 
-    /// Sets timers as another member would; `isTold`: whether its word of them arrives.
+    /// Sets timers as another member would; `isTold`: whether its announcement arrives.
     mutating func set(_ count: Int = 1, in delay: Duration, isTold: Bool = true) throws {
         let changes = (0..<count).map {
             TimerChange(

@@ -1,4 +1,4 @@
-// Several jobs whose timers wait for the same places.
+// Several jobs whose timers wait for the same slots.
 
 import LockLease
 import Testing

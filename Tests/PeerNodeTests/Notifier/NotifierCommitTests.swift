@@ -10,7 +10,7 @@ import Vocabulary
 @testable import Notifier
 @testable import Operations
 
-/// A store that takes only so many bytes at once, and fails as it is told to.
+/// A store with a size limit for commits, which fails on demand.
 private final class SizeLimitedStore: Sendable {
     let store = InMemoryLeaseStore { .epoch }
     /// The keys that each commit has put, but for the record.

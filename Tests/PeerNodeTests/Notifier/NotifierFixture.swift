@@ -30,12 +30,12 @@ final class NotifierFixture {
     var answer: (Message, _ node: String) -> Attempt = { _, _ in Attempt(.sent, "200") }
     var silences: [Silence] = []
     var paused: Set<String> = []
-    /// What the next look finds in the inbox.
+    /// What the next poll finds in the inbox.
     var post = InboxContents()
     /// What the scan sees besides the subjects of incidents.
     var snapshot: (Instant) -> ScanSnapshot = { _ in ScanSnapshot() }
     var scanError: String?
-    /// Whether the next look finds that unread events are gone.
+    /// Whether the next poll finds that unread events are gone.
     var hasLostEvents = false
     var failedChecks: [FailedCheck] = []
     var isStoreAway = false

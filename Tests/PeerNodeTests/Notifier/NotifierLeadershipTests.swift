@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Notifier
 @testable import Operations
 
-/// What these are to catch: a fleet that one node can silence, and one that never rests.
+/// Guards against one node that suppresses all alerts, and against leadership that never settles.
 @Suite struct `The notifier's leadership` {
     @Test
     func `costs an idle cluster under a wake-up a second, and all but three nodes one read`() {
@@ -317,7 +317,7 @@ import Vocabulary
     }
 }
 
-/// What these are to catch: work that is not done while nothing happens.
+/// Guards against work that is not done while nothing happens.
 @Suite struct `A health scan` {
     private func fixture(
         _ policy: Value?,

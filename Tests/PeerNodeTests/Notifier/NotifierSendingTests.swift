@@ -8,7 +8,7 @@ import Vocabulary
 @testable import Notifier
 @testable import LockLease
 
-/// What these are to catch: an alert that is lost, or comes much later than it could.
+/// Guards against an alert that is lost, or comes much later than it could.
 @Suite struct `An alert` {
     private let escalating: Value = [
         "when": "failed", "escalate": [["after": "15m", "channel": "pager"]],
@@ -389,7 +389,7 @@ import Vocabulary
     }
 }
 
-/// What these are to catch: people who learn to look away.
+/// Guards against alert fatigue.
 @Suite struct `No alert storm is caused` {
     @Test(arguments: ["webhook", "pagerduty", "slack", "mail", "twilio-sms", "twilio-call"])
     func `by a job that fails every other second for ten minutes`(type: String) {

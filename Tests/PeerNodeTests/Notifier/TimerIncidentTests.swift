@@ -1,4 +1,4 @@
-// When the timers of a job need somebody.
+// When the timers of a job cause an incident.
 
 import LockLease
 import Manifests

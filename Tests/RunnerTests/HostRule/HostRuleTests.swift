@@ -1,4 +1,4 @@
-// What a host's owner allows, and that no list gets more.
+// What a host's owner allows, and that no job list can exceed it.
 
 import Foundation
 import Runner
