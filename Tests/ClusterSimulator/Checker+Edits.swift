@@ -14,7 +14,8 @@ extension Checker {
         guard evidence.rollbacks == 0 else { return }
         for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
             let instant = run.key.scheduledTime
-            guard let edit = law(at: world.time(of: instant), account.edits), let job = edit.job
+            guard let edit = editInForce(at: world.time(of: instant), account.edits),
+                let job = edit.job
             else { continue }
             guard !isPaused(job, at: instant) else {
                 let text = "\(instant) was started, though \(edit.revision) had paused the job"
@@ -31,7 +32,7 @@ extension Checker {
     }
 
     /// The edit that was surely in force at `time`; `nil` close to one.
-    private func law(at time: Int64, _ edits: [Inspector.Edit]) -> Inspector.Edit? {
+    private func editInForce(at time: Int64, _ edits: [Inspector.Edit]) -> Inspector.Edit? {
         let place = edits.lastIndex { edit in
             edit.acknowledgedAt.map { $0 + Self.margin < time } ?? false
         }

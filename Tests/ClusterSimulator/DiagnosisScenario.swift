@@ -135,7 +135,7 @@ package struct DiagnosisScenario {
             mistake == .oldestStartsOnly
             ? Set(world.store.model.waiting.prefix(1_000).map(\.id)) : nil
         var found: [PendingStartID: Diagnosis] = [:]
-        for waits in world.waits(of: keys).map(spoiled) {
+        for waits in world.waits(of: keys).map(withInjectedBug) {
             for start in waits.store.starts where read?.contains(start.pendingStart.id) != false {
                 found[start.pendingStart.id] = waits.diagnosis(of: .start(start.pendingStart))
             }
@@ -143,7 +143,7 @@ package struct DiagnosisScenario {
         return found
     }
 
-    private func spoiled(_ waits: JobWaits) -> JobWaits {
+    private func withInjectedBug(_ waits: JobWaits) -> JobWaits {
         var (store, members) = (waits.store, waits.nodes.members)
         if mistake == .slotsIgnored {
             members = members.map { member in modified(member) { $0.load = MemberLoad() } }

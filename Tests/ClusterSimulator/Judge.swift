@@ -128,7 +128,7 @@ final class Judge {
             of: job.uid
         )
         let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
-            world.tell(
+            world.announceTimers(
                 try world.store.model.execute(order, at: world.storeClock),
                 of: job.uid,
                 from: nil

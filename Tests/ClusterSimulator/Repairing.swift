@@ -238,7 +238,7 @@ final class Repairing {
     }
 
     /// The mistake of letting what follows keep its former run.
-    func spoil(after completions: [Completion]) {
+    func injectRepairBug(after completions: [Completion]) {
         guard world.mutant == .againLeavesFollowers else { return }
         for start in world.store.model.waiting
         where start.cause == .after && start.key.attempt > 1 && !completions.isEmpty {

@@ -32,9 +32,9 @@ extension SimulatedNode {
             case .finish(let run): finish(run)
             case .readCursors(let uids): readCursors(uids)
             case .readLastNodes(let uids): readLastNodes(uids)
-            case .settle(let notes): tell(.settled(notes))
-            case .pass(let notes): tell(.passed(notes, by: name))
-            case .placement(let lastNodes): tell(.ran(lastNodes))
+            case .settle(let notes): broadcastEvent(.settled(notes))
+            case .pass(let notes): broadcastEvent(.passed(notes, by: name))
+            case .placement(let lastNodes): broadcastEvent(.ran(lastNodes))
             case .wake(let instant): wake(at: instant)
             case .refresh: catchUp()
             case .timers(let action): perform(action)
@@ -129,7 +129,7 @@ extension SimulatedNode {
         handleEvent(.members(candidates))
     }
 
-    private func tell(_ event: SchedulerEvent) {
+    private func broadcastEvent(_ event: SchedulerEvent) {
         for other in world.nodes where other !== self && other.isUp {
             world.carry(from: index, to: other, "note") { [unowned other] in
                 other.handleEvent(event)

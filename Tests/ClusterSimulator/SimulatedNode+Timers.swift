@@ -42,7 +42,7 @@ extension SimulatedNode {
             }
             timerEnds.remove(end.completion.run)
             handle(.timers(.recorded(job)))
-            world.tell(outcome, of: job, from: index)
+            world.announceTimers(outcome, of: job, from: index)
         }
     }
 

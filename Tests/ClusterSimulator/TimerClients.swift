@@ -111,7 +111,7 @@ final class TimerClients {
                 world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
             acknowledged.insert(key)
-            world.tell(outcome, of: uid, from: nil)
+            world.announceTimers(outcome, of: uid, from: nil)
         }
     }
 
@@ -206,7 +206,7 @@ final class TimerClients {
 
 extension World {
     /// Announces the timers that `outcome` has left due soon; some announcements are lost.
-    func tell(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
+    func announceTimers(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
         guard let hint = TimerHint(outcome.dueSoon, of: job) else { return }
         for node in nodes where node.isUp {
             carry(from: sender ?? node.index, to: node, "hint") { [unowned node] in

@@ -48,7 +48,7 @@ extension World {
         )
     }
 
-    func spoilFlows(after completions: [Completion]) {
+    func injectFlowBugs(after completions: [Completion]) {
         if mutant == .followUpApart, happens(5),
             let start = store.model.waiting.last(where: { $0.cause == .after })
         {

@@ -35,8 +35,8 @@ extension World {
                 for uid in uids { cursors[uid] = store.model.cursor(of: uid) }
                 return .cursors(cursors)
             case .finish(let session, let completions):
-                defer { spoilFlows(after: completions) }
-                defer { repairing?.spoil(after: completions) }
+                defer { injectFlowBugs(after: completions) }
+                defer { repairing?.injectRepairBug(after: completions) }
                 return .finished(finish(session, completions.map(Repairing.stamped)))
             case .pendingStarts: return .pendingStarts(startOutlook())
             case .head: return .pulse(store.model.pulse)

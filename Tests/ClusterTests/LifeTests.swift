@@ -9,7 +9,13 @@ import Testing
         let cluster = try await TestCluster(nodes: 2)
         let mark = "rota-mark-\(Int.random(in: 0..<1_000_000))"
         // A shell and a child of it, both deaf to TERM.
-        let added = try await cluster.rota("job", "add", "stubborn", "--shell", stubborn(mark))
+        let added = try await cluster.rota(
+            "job",
+            "add",
+            "stubborn",
+            "--shell",
+            scriptIgnoringTerm(mark)
+        )
         #expect(added.code == 0, "\(added.err)")
         let started = try await cluster.rota("job", "run", "stubborn")
         #expect(started.code == 0, "\(started.err)")
@@ -192,7 +198,7 @@ import Testing
         #expect(try await cluster.rota("job", "list", "-o", "name").lines.count == 19)
     }
 
-    private func stubborn(_ mark: String) -> String {
+    private func scriptIgnoringTerm(_ mark: String) -> String {
         let sleeper = "exec -a \(mark) sleep 300"
         return "exec bash -c \"trap '' TERM; (\(sleeper)) & \(sleeper)\""
     }

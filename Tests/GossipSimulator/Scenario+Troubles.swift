@@ -23,7 +23,7 @@ extension Scenario {
     func cause(_ fault: Fault) {
         switch fault {
         case .loss, .delay, .duplication, .small, .streams: changeConditions(fault)
-        case .oneway, .cut, .partition: divide(fault)
+        case .oneway, .cut, .partition: injectPartition(fault)
         case .crash, .disk, .move, .leave: end(fault)
         case .stall, .starve: slow(fault)
         case .clock:
@@ -37,7 +37,7 @@ extension Scenario {
             cluster.commitSilently()
         case .storeless: if isLucky(oneIn: 6) { cluster.isStoreUp.toggle() }
         case .kills: kill()
-        case .words: speak()
+        case .words: changeMetadata()
         case .links, .versions, .burst: break
         }
     }
@@ -57,7 +57,7 @@ extension Scenario {
         }
     }
 
-    private func divide(_ fault: Fault) {
+    private func injectPartition(_ fault: Fault) {
         guard isLucky(oneIn: 5), cluster.nodes.count > 1 else { return }
         let nodes = cluster.nodes.indices.shuffled(using: &chance)
         let end = round + draw(1...12)
@@ -69,9 +69,11 @@ extension Scenario {
         case .cut:
             cluster.cut(nodes[0], nodes[1])
         case .partition:
-            for index in nodes.prefix(draw(1...nodes.count - 1)) { cluster.nodes[index].island = 1 }
+            for index in nodes.prefix(draw(1...nodes.count - 1)) {
+                cluster.nodes[index].partitionID = 1
+            }
             scheduledRepairs[end, default: []].append { [cluster] in
-                for node in cluster.nodes { node.island = 0 }
+                for node in cluster.nodes { node.partitionID = 0 }
             }
         default: break
         }
@@ -151,7 +153,7 @@ extension Scenario {
         cluster.sendEvent(.sendSignal(.kill(order), to: target.name), on: teller.index)
     }
 
-    private func speak() {
+    private func changeMetadata() {
         guard isLucky(oneIn: 2), let node = anyLive() else { return }
         let load = MemberLoad(running: UInt32(draw(0...9)), slots: 10)
         cluster.sendEvent(.load(load), on: node.index)
@@ -166,7 +168,7 @@ extension Scenario {
         cluster.cuts = []
         cluster.isStoreUp = true
         for node in cluster.nodes {
-            node.island = 0
+            node.partitionID = 0
             node.frozenUntil = nil
             node.serviceTime = .zero
             node.criticalEvery = 0

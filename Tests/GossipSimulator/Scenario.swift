@@ -122,7 +122,9 @@ package final class Scenario {
         let isBurst = faults.contains(.burst) && isLucky(oneIn: 5)
         for _ in 0..<(isBurst ? draw(10...60) : 1) {
             let size = isBurst && isLucky(oneIn: 10) ? 20_000 : 100
-            let writers = cluster.live.filter { $0.island == 0 && $0.away(at: cluster.time) == nil }
+            let writers = cluster.live.filter {
+                $0.partitionID == 0 && $0.away(at: cluster.time) == nil
+            }
             if let writer = writers.randomElement(using: &chance), !isLucky(oneIn: 6) {
                 cluster.commit(on: writer.index, body: size)
             } else {

@@ -35,7 +35,7 @@ package final class SimulatedNode {
     /// How much its wall clock gains, in millionths.
     package var drift = 0
     /// The network partition; only nodes in the same one can reach each other.
-    package var island = 0
+    package var partitionID = 0
     package internal(set) var delivered: [Signal] = []
     package internal(set) var notes: [GossipNotice] = []
     /// Frozen until then: nothing is handled.

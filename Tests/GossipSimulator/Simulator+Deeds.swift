@@ -122,7 +122,7 @@ extension Simulator {
         let period = nodes.count > 100 ? Duration.seconds(2) : .milliseconds(300)
         add(.tail, to: node, at: time.advanced(by: period))
         findOthersInStore(node)
-        guard isStoreUp, node.island == 0, node.list.position != store.position else {
+        guard isStoreUp, node.partitionID == 0, node.list.position != store.position else {
             node.behindSince = nil
             return
         }
@@ -139,7 +139,7 @@ extension Simulator {
     private func findOthersInStore(_ node: SimulatedNode) {
         guard node.machine.members.count == 1 else { return node.isolatedTurns = 0 }
         node.isolatedTurns += 1
-        guard isStoreUp, node.island == 0, node.isolatedTurns > Self.isolatedTurnLimit else {
+        guard isStoreUp, node.partitionID == 0, node.isolatedTurns > Self.isolatedTurnLimit else {
             return
         }
         let others = nodes.filter { $0 !== node }.map(\.address)

@@ -58,7 +58,8 @@ extension Simulator {
 
     /// The node that a packet from `node` to `address` reaches, if any.
     private func place(of address: PeerAddress, from node: SimulatedNode) -> Int? {
-        guard let place = places[address], nodes[place].isUp, nodes[place].island == node.island,
+        guard let place = places[address], nodes[place].isUp,
+            nodes[place].partitionID == node.partitionID,
             cuts.isEmpty || !cuts.contains(Link(from: node.index, to: place))
         else { return nil }
         return place
@@ -104,13 +105,13 @@ extension Simulator {
         let reply: StreamReply
         switch request {
         case .pushPull(let sheet):
-            sheetCount += 1
-            sheets[sheetCount] = (asker, life, number)
-            return perform(.snapshot(sheet, request: sheetCount), on: node)
+            rosterRequestCount += 1
+            rosterRequests[rosterRequestCount] = (asker, life, number)
+            return perform(.snapshot(sheet, request: rosterRequestCount), on: node)
         case .compare(let marks):
-            sheetCount += 1
-            sheets[sheetCount] = (asker, life, number)
-            return perform(.digest(marks, request: sheetCount), on: node)
+            rosterRequestCount += 1
+            rosterRequests[rosterRequestCount] = (asker, life, number)
+            return perform(.digest(marks, request: rosterRequestCount), on: node)
         case .pull(let revision):
             if let batches = node.list.changes(after: revision, limit: 20) {
                 reply = .batches(batches)
@@ -124,7 +125,7 @@ extension Simulator {
     }
 
     func answer(_ request: UInt64, _ reply: StreamReply) {
-        guard let asked = sheets.removeValue(forKey: request) else { return }
+        guard let asked = rosterRequests.removeValue(forKey: request) else { return }
         answer(reply, to: asked.number, asked.asker, asked.life)
     }
 

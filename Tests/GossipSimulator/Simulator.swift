@@ -33,8 +33,8 @@ package final class Simulator {
     let seed: UInt64
     var chance: SeededGenerator
     var places: [PeerAddress: Int] = [:]
-    var sheets: [UInt64: (asker: Int, life: Int, number: UInt64)] = [:]
-    var sheetCount: UInt64 = 0
+    var rosterRequests: [UInt64: (asker: Int, life: Int, number: UInt64)] = [:]
+    var rosterRequestCount: UInt64 = 0
     private var eventQueue = EventQueue<(node: Int, life: Int, item: SimulatedNode.Item)>()
 
     /// - Parameters:
@@ -254,7 +254,7 @@ package final class Simulator {
         for member in failed {
             guard let place = places[member.address] else { continue }
             let accused = nodes[place]
-            if accused.isUp, accused.island == node.island, accused.frozenUntil == nil,
+            if accused.isUp, accused.partitionID == node.partitionID, accused.frozenUntil == nil,
                 accused.bootEpoch == member.bootEpoch, accused.troubledUntil <= time
             {
                 falseFailures += 1

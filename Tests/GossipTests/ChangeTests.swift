@@ -44,8 +44,8 @@ import Vocabulary
                     duplication: 0.1,
                     latency: 100...30_000
                 )
-                if round % 20 == 5 { cluster.nodes[6].island = 1 }
-                if round % 20 == 15 { cluster.nodes[6].island = 0 }
+                if round % 20 == 5 { cluster.nodes[6].partitionID = 1 }
+                if round % 20 == 15 { cluster.nodes[6].partitionID = 0 }
                 if round == 30 { cluster.crash(5) }
                 if round == 45 { cluster.restart(5, keepsList: seed % 2 == 0) }
                 let isLarge = Int.random(in: 0..<10, using: &chance) == 0

@@ -58,11 +58,11 @@ import Vocabulary
         let cluster = joined(5, seed: 3)
         for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
         cluster.run(for: .seconds(3))
-        for index in 3..<5 { cluster.nodes[index].island = 1 }
+        for index in 3..<5 { cluster.nodes[index].partitionID = 1 }
         for index in 0..<3 { cluster.restart(index, keepsList: true) }
         cluster.run(for: .seconds(60))
         #expect(cluster.state(of: 0, seenBy: 3) == .left)
-        for index in 3..<5 { cluster.nodes[index].island = 0 }
+        for index in 3..<5 { cluster.nodes[index].partitionID = 0 }
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
 

@@ -65,10 +65,10 @@ import Vocabulary
         // moment.
         for (place, seconds) in [120, 21, 23, 25, 27, 29].enumerated() {
             let cluster = joined(UInt64(place + 1))
-            for index in 25..<50 { cluster.nodes[index].island = 1 }
+            for index in 25..<50 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(seconds))
             #expect(cluster.state(of: 40, seenBy: 3) == .failed)
-            for index in 25..<50 { cluster.nodes[index].island = 0 }
+            for index in 25..<50 { cluster.nodes[index].partitionID = 0 }
             let took = cluster.run(until: \.areViewsEqual, atMost: .seconds(5))
             #expect(took != nil, "cut for \(seconds) s")
         }

@@ -101,11 +101,11 @@ import Vocabulary
             let cluster = Simulator(8, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(5))
-            for index in 4..<8 { cluster.nodes[index].island = 1 }
+            for index in 4..<8 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(40))
             #expect(cluster.state(of: 7, seenBy: 0) == .failed, "seed \(seed)")
             #expect(cluster.state(of: 0, seenBy: 7) == .failed, "seed \(seed)")
-            for index in 4..<8 { cluster.nodes[index].island = 0 }
+            for index in 4..<8 { cluster.nodes[index].partitionID = 0 }
             // Meanwhile the other side's failure verdicts about our side must be ignored.
             var isOwnSideTrusted = true
             let took = cluster.run(
@@ -130,10 +130,10 @@ import Vocabulary
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(5))
-            for index in 2..<4 { cluster.nodes[index].island = 1 }
+            for index in 2..<4 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(20 + Int(seed)))
             #expect(cluster.state(of: 2, seenBy: 0) == .failed)
-            for index in 2..<4 { cluster.nodes[index].island = 0 }
+            for index in 2..<4 { cluster.nodes[index].partitionID = 0 }
             let took = cluster.run(until: \.areViewsEqual, atMost: .seconds(7))
             #expect(took != nil, "seed \(seed)")
         }
@@ -143,9 +143,9 @@ import Vocabulary
         let cluster = Simulator(5, seed: 8)
         cluster.startAll()
         cluster.run(for: .seconds(3))
-        cluster.nodes[4].island = 1
+        cluster.nodes[4].partitionID = 1
         cluster.run(for: .seconds(3_600))
-        cluster.nodes[4].island = 0
+        cluster.nodes[4].partitionID = 0
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(15))
         #expect(took != nil)
     }

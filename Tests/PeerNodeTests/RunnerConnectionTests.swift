@@ -417,7 +417,7 @@ final class RunnerFixture: Sendable {
         self.words = words
         let relay = ReportRelay()
         self.relay = relay
-        world = try RunFixture(folder: folder, also: { relay.tell($0) })
+        world = try RunFixture(folder: folder, also: { relay.forwardReport($0) })
         try FileManager.default.createDirectory(
             atPath: folder + "/runner",
             withIntermediateDirectories: true
@@ -520,7 +520,7 @@ final class ReportRelay: Sendable {
         set { current.withLock { $0 = newValue } }
     }
 
-    func tell(_ report: RunReport) {
+    func forwardReport(_ report: RunReport) {
         runnerServer?.assumeIsolated { $0.send(report) }
     }
 }

@@ -6,10 +6,10 @@ import Vocabulary
 @Suite struct `The option --set` {
     private static let follower = "{name: a, spec: {shell: x, pool: theirs}}"
 
-    private func fake(answering members: String, file: String = follower) -> FakeWorld {
+    private func fake(answering members: String, file: String = follower) -> FakeSystem {
         let plan =
             #"{"rev":"1.2","results":[{"kind":"job","name":"a","action":"delete"}]\#(members)}"#
-        return FakeWorld(files: ["jobs.yaml": file], answer: { _ in Canned.json(plan) })
+        return FakeSystem(files: ["jobs.yaml": file], answer: { _ in Canned.json(plan) })
     }
 
     @Test func `goes to the master, for the plan and for the change`() async {
@@ -52,11 +52,13 @@ import Vocabulary
         let objects = [#""a","set":"shop""#, #""b","set":"bank""#, #""c""#]
             .map { #"{"name":\#($0),"spec":{"limit":1}}"# }
         let page = Canned.json(Canned.list(objects.joined(separator: ",")))
-        let fake = FakeWorld(answer: { _ in page })
+        let fake = FakeSystem(answer: { _ in page })
         #expect(await fake.rota(line: "export pool --set shop -o jsonl") == .done)
         #expect(
             fake.output == #"{"kind":"pool","name":"a","set":"shop","spec":{"limit":1}}"# + "\n"
         )
-        #expect(await FakeWorld(answer: { _ in page }).rota(line: "export --set none") == .notFound)
+        #expect(
+            await FakeSystem(answer: { _ in page }).rota(line: "export --set none") == .notFound
+        )
     }
 }

@@ -17,17 +17,17 @@ import Vocabulary
         ]
     }
 
-    private func cluster(files: [String: String] = [:]) -> FakeWorld {
+    private func cluster(files: [String: String] = [:]) -> FakeSystem {
         let routes = Canned.routes([
             "GET /v1/jobs": Canned.json(Wire.json(["items": .array(Self.jobs)])),
             "GET /v1/pools": Canned.json(#"{"items":[{"name":"p","spec":{"limit":1}}]}"#),
         ])
-        return FakeWorld(files: files, answer: routes)
+        return FakeSystem(files: files, answer: routes)
     }
 
     @Test(arguments: [("apply", ExitCode.failed), ("diff", .usage), ("apply --check", .failed)])
     func `are refused before they are sent`(command: String, code: ExitCode) async {
-        let fake = FakeWorld(files: ["/all.json": Wire.json(.array(Self.jobs))])
+        let fake = FakeSystem(files: ["/all.json": Wire.json(.array(Self.jobs))])
         #expect(await fake.rota(line: command + " -f /all.json") == code)
         #expect(fake.calls.isEmpty)
         for words in ["total 4250", "at most 4194304", "in batches"] {

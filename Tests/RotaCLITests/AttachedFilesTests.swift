@@ -9,10 +9,10 @@ import Vocabulary
 @Suite struct `Files beside a manifest` {
     private static let script = "#!/bin/sh\necho hi"
 
-    private func fake(_ task: String, files: [String: String] = [:]) -> FakeWorld {
+    private func fake(_ task: String, files: [String: String] = [:]) -> FakeSystem {
         let manifest = "{name: a, spec: {shell: \(task)}}"
         let all = ["/jobs/a.yaml": manifest, "/jobs/run.sh": Self.script, "/key": "secret"]
-        return FakeWorld(
+        return FakeSystem(
             input: manifest,
             files: all.merging(files) { $1 },
             answer: Canned.routes([
@@ -22,7 +22,7 @@ import Vocabulary
         )
     }
 
-    private func sentTask(_ fake: FakeWorld) throws -> Value? {
+    private func sentTask(_ fake: FakeSystem) throws -> Value? {
         let body = try JSON.parse(try #require(fake.calls.first).body)
         return (body["items"]?.array?.first ?? body)["spec"]?["shell"]
     }

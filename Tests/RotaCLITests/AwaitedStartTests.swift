@@ -15,7 +15,7 @@ import Testing
     private let retried = Canned.json(Canned.list(Canned.run("succeeded", id: second, attempt: 2)))
 
     /// Gives each route's answers in turn, the last one for ever.
-    private func master(_ answers: [String: [ClientResponse]]) -> FakeWorld {
+    private func master(_ answers: [String: [ClientResponse]]) -> FakeSystem {
         let always = [
             "POST /v1/jobs/etl/runs": [
                 Canned.json(#"{"trigger":7,"instant":"2026-11-20T11:55:00Z"}"#, status: 201)
@@ -24,7 +24,7 @@ import Testing
             "GET /v1/runs/\(Self.second)": [Canned.json(Canned.run("succeeded", id: Self.second))],
         ]
         let left = Mutex(always.merging(answers) { $1 })
-        return FakeWorld(answer: { call throws(APITransportError) in
+        return FakeSystem(answer: { call throws(APITransportError) in
             let route =
                 "\(call.method) \(call.url.dropFirst("http://m1".count).prefix { $0 != "?" })"
             return left.withLock { left in
@@ -35,7 +35,7 @@ import Testing
         })
     }
 
-    private func wait(_ system: FakeWorld) async -> ExitCode {
+    private func wait(_ system: FakeSystem) async -> ExitCode {
         await system.rota("job", "run", "etl", "--wait", "--timeout", "10m")
     }
 

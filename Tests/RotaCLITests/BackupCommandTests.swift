@@ -37,9 +37,9 @@ import Vocabulary
     private func fake(
         failing route: String = "none",
         terminals: Set<Terminal.Stream> = []
-    ) -> FakeWorld {
+    ) -> FakeSystem {
         let routes = Self.pages.merging([route: Canned.problem(503, "Away")]) { $1 }
-        return FakeWorld(terminals: terminals, answer: Canned.routes(routes))
+        return FakeSystem(terminals: terminals, answer: Canned.routes(routes))
     }
 
     @Test func `is private, and is replaced only by a complete one after confirmation`()
@@ -88,7 +88,7 @@ import Vocabulary
     @Test func `is restored without a warning about the tenant that was missing before`() async {
         let headers = [(name: "rota-no-tenant", value: "shop")]
         let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))
-        let fake = FakeWorld(answer: { _ in begun })
+        let fake = FakeSystem(answer: { _ in begun })
         #expect(await fake.rota(line: "cluster restore \(path) --tenant shop") == .done)
         #expect(!fake.errors.contains("there is no tenant"))
     }
@@ -106,8 +106,8 @@ import Vocabulary
         let counts = ManifestKind.allCases.map { #""\#($0.rawValue)s":2"# }.joined(separator: ",")
         let page = Canned.json(#"{"page":{"objects":"L","counts":{\#(counts)}},"next":null}"#)
         let routes = Self.pages.merging(["GET /v1/cluster/backup?cursor=a": page]) { $1 }
-        let people = FakeWorld(answer: Canned.routes(routes))
-        let programs = FakeWorld(answer: Canned.routes(routes))
+        let people = FakeSystem(answer: Canned.routes(routes))
+        let programs = FakeSystem(answer: Canned.routes(routes))
         #expect(await people.rota("cluster", "backup", path, "--yes") == .done)
         #expect(await programs.rota("cluster", "restore", path, "-o", "json") == .done)
         let answer = try? JSON.parse(Array(programs.output.utf8))
@@ -132,24 +132,24 @@ import Vocabulary
         routes["GET /v1/cluster/backup?cursor=a"] = Canned.json(
             #"{"page":{"objects":"\#(list)"},"next":null}"#
         )
-        let saving = FakeWorld(answer: Canned.routes(routes))
+        let saving = FakeSystem(answer: Canned.routes(routes))
         #expect(await saving.rota("cluster", "backup", path, "--yes") == .done)
         routes["POST /v1/cluster/restores:check"] = Canned.json(
             #"{"too_large":[{"name":"job big of tenant shop","bytes":9}],"hint":"raise it"}"#
         )
-        let refusing = FakeWorld(answer: Canned.routes(routes))
+        let refusing = FakeSystem(answer: Canned.routes(routes))
         #expect(await refusing.rota("cluster", "restore", path) == .failed)
         #expect(refusing.errors.contains("job big of tenant shop (9 bytes).\n  Try: raise it"))
         #expect(refusing.calls.count == 1)
         routes["POST /v1/cluster/restores:check"] = Canned.problem(404, "Not found")
-        let old = FakeWorld(answer: Canned.routes(routes))
+        let old = FakeSystem(answer: Canned.routes(routes))
         #expect(await old.rota("cluster", "restore", path) == .done)
     }
 
     @Test func `is requested again only after the remedy, if a page is refused`() async {
         let refusal = Canned.problem(413, "Too large", hint: "raise it")
         let routes = Self.pages.merging(["POST /v1/cluster/restores/b1/pages": refusal]) { $1 }
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         #expect(await fake.rota("cluster", "restore", path) == .failed)
         #expect(fake.errors.contains("Try: raise it; then rota cluster restore"))
     }

@@ -39,7 +39,7 @@ import Vocabulary
         """#
 
     private func run(_ input: String) async -> String {
-        let fake = FakeWorld(input: input)
+        let fake = FakeSystem(input: input)
         #expect(await fake.rota("job", "next", "--batch", "-") == .done)
         return fake.output
     }
@@ -57,7 +57,7 @@ import Vocabulary
 
     @Test func `answers do not depend on chunk boundaries`() async {
         let whole = await run(Self.questions + "\n")
-        let fake = FakeWorld(files: ["/q.jsonl": Self.questions])
+        let fake = FakeSystem(files: ["/q.jsonl": Self.questions])
         await fake.rota("job", "next", "--batch", "/q.jsonl")
         #expect(fake.output == whole)
     }

@@ -51,7 +51,7 @@ import Vocabulary
 
         """
 
-    private func fake(_ more: [String: ClientResponse] = [:]) -> FakeWorld {
+    private func fake(_ more: [String: ClientResponse] = [:]) -> FakeSystem {
         let workdays = Canned.json(Canned.calendar("cn-workdays"))
         let plan = """
             {"results":[{"kind":"calendar","name":"x","action":"create","diff":[]}]}
@@ -63,7 +63,7 @@ import Vocabulary
             "GET /v1/calendars/holidays": Canned.problem(404, "There is no calendar holidays"),
             "POST /v1/apply": Canned.json(plan, revision: "1.30"),
         ]
-        return FakeWorld(
+        return FakeSystem(
             files: [
                 "/cn.ics": Self.file, "/de.ics": Self.observances, "/bad.ics": "BEGIN:VCARD\n",
                 "/empty.ics": "BEGIN:VCALENDAR\nVERSION:2.0\nEND:VCALENDAR\n",

@@ -63,24 +63,24 @@ import Vocabulary
     @Test func `cluster status reports problems in its output and its exit code`()
         async throws
     {
-        let well = FakeWorld(
+        let well = FakeSystem(
             answer: Canned.routes(["GET /v1/cluster/members": Self.healthyCluster])
         )
         #expect(await well.rota("cluster", "status") == .done)
         #expect(await well.rota("cluster", "status", "-o", "name") == .done)
         #expect(await well.rota("cluster", "status", "-o", "json") == .done)
-        let unhealthyCluster = FakeWorld(
+        let unhealthyCluster = FakeSystem(
             answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
         )
         #expect(await unhealthyCluster.rota("cluster", "status") == .failed)
         #expect(await unhealthyCluster.rota("cluster", "status", "-o", "wide") == .failed)
         #expect(await unhealthyCluster.rota("cluster", "status", "-o", "json") == .failed)
-        #expect(await FakeWorld().rota("cluster", "status") == .unreachable)
+        #expect(await FakeSystem().rota("cluster", "status") == .unreachable)
         try expectGolden(well.transcript + unhealthyCluster.transcript, named: "cluster-status.txt")
     }
 
     @Test func `cluster status finds a problem on a later page`() async {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/cluster/members": Canned.json(#"{"items":[{"name":"a1"}],"next":"a1"}"#),
                 "GET /v1/cluster/members?cursor=a1": Self.unhealthyCluster,
@@ -91,7 +91,7 @@ import Vocabulary
     }
 
     @Test func `a narrow terminal drops columns, but not names or problems`() async throws {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["TERM": "xterm"],
             terminals: [.output],
             answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
@@ -140,7 +140,7 @@ import Vocabulary
 
     @Test func `each step of a key rotation names the next`() async throws {
         let first = Self.key(1, "used", added: "null")
-        let adding = FakeWorld(
+        let adding = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys": Canned.json(Self.made, status: 201),
                 "GET /v1/cluster/keys": Self.keys(first, Self.key(2, "waiting")),
@@ -148,7 +148,7 @@ import Vocabulary
         )
         #expect(await adding.rota("cluster", "key", "list") == .done)
         #expect(await adding.rota("cluster", "key", "add", "--forget", "n3") == .done)
-        let using = FakeWorld(
+        let using = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys/2:use": Canned.json(Self.made),
                 "GET /v1/cluster/keys": Self.keys(Self.key(1, "retired"), Self.key(2, "used")),
@@ -162,7 +162,7 @@ import Vocabulary
     }
 
     @Test func `a refused key operation says what to do instead`() async throws {
-        let late = FakeWorld(
+        let late = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys": Canned.json(Self.made, status: 201),
                 "GET /v1/cluster/keys": Self.keys(

@@ -7,7 +7,7 @@ import Testing
     private let path = "/home/li/.config/rota/contexts.json"
 
     @Test func `contexts are added, used, shown and forgotten`() async throws {
-        let fake = FakeWorld(environment: ["ROTA_URL": ""], input: "  rota_secret\n")
+        let fake = FakeSystem(environment: ["ROTA_URL": ""], input: "  rota_secret\n")
         await fake.rota("context", "list")
         await fake.rota(
             "context",
@@ -34,7 +34,7 @@ import Testing
 
     @Test func `a file with tokens that others may read is refused`() async {
         let text = #"{"current":"a","contexts":{"a":{"urls":["http://m1"],"token":"t"}}}"#
-        let fake = FakeWorld(files: [path: text, "/token": "t"])
+        let fake = FakeSystem(files: [path: text, "/token": "t"])
         fake.state.withLock { $0.files[path]?.mode = 0o644 }
         #expect(await fake.rota("context", "list") == .refused)
         fake.state.withLock { $0.files[path]?.mode = 0o600 }
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func `a missing token stops only commands that ask a master`() async {
-        let fake = FakeWorld(environment: ["ROTA_TOKEN_FILE": "/gone"], input: "0 3 * * * true\n")
+        let fake = FakeSystem(environment: ["ROTA_TOKEN_FILE": "/gone"], input: "0 3 * * * true\n")
         #expect(await fake.rota("job", "import", "crontab", "-", "--plan") == .done)
         #expect(await fake.rota("job", "list") == .failed)
         #expect(fake.errors.contains("/gone") && fake.calls.isEmpty)
@@ -53,7 +53,7 @@ import Testing
 
     @Test func `a token is not sent to masters of another context`() async {
         let text = #"{"current":"a","contexts":{"a":{"urls":["http://m1"],"token":"t"}}}"#
-        let fake = FakeWorld(environment: ["ROTA_URL": ""], files: [path: text])
+        let fake = FakeSystem(environment: ["ROTA_URL": ""], files: [path: text])
         await fake.rota("job", "list")
         await fake.rota("job", "list", "--url", "http://elsewhere")
         await fake.rota("job", "list", "--url", "http://m1")
@@ -63,7 +63,7 @@ import Testing
 
     @Test func `completion asks the cluster for names, and only when they are wanted`() async throws
     {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/jobs": Canned.json(Canned.list(Canned.job("etl/a"), Canned.job("etl/b"))),
                 "GET /v1/nodes": Canned.json(

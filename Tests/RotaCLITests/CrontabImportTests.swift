@@ -61,9 +61,9 @@ import Vocabulary
 
     private let master = Master()
 
-    private func system(_ crontab: String) -> FakeWorld {
+    private func system(_ crontab: String) -> FakeSystem {
         let master = master
-        return FakeWorld(
+        return FakeSystem(
             input: crontab,
             answer: { call throws(APITransportError) in master.answer(call) }
         )
@@ -123,7 +123,7 @@ import Vocabulary
 
     @Test func `a line that masters refuse does not block the others`() async throws {
         let master = master
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             input: "0 1 * * * /opt/a\n0 2 * * * /opt/b\n",
             answer: { call throws(APITransportError) in
                 let body = String(decoding: call.body, as: UTF8.self)
@@ -144,7 +144,7 @@ import Vocabulary
 
     @Test func `jobs run as the caller, unless that is root or a user is named`() async {
         func user(_ caller: String, _ more: String...) async -> [String?] {
-            let fake = FakeWorld(input: "0 4 * * * id -un\n")
+            let fake = FakeSystem(input: "0 4 * * * id -un\n")
             fake.state.withLock { $0.caller = caller }
             let words = ["job", "import", "crontab", "--plan", "-o", "jsonl"] + more
             _ = await RotaProgram.run(words, in: fake.system)
@@ -180,7 +180,7 @@ import Vocabulary
 
     @Test func `this machine's time zone is found wherever it is set, and always printed`() async {
         func zone(_ setting: String?, link: String? = nil, file: String? = nil) async -> String {
-            let fake = FakeWorld(
+            let fake = FakeSystem(
                 environment: ["TZ": setting],
                 input: "0 4 * * * /opt/a\n",
                 files: file.map { ["/etc/timezone": $0] } ?? [:]
@@ -205,7 +205,7 @@ import Vocabulary
     }
 
     @Test func `--plan asks no cluster, and exits with 1 if a line was left out`() async throws {
-        let fake = FakeWorld(input: "MAILTO=ops@acme\n\n*/5 *\t* * * /opt/sync.sh\n@reboot /a\n")
+        let fake = FakeSystem(input: "MAILTO=ops@acme\n\n*/5 *\t* * * /opt/sync.sh\n@reboot /a\n")
         await fake.rota("job", "import", "crontab", "-", "--plan")
         fake.state.withLock { $0.input = Array("0 1 * * * /opt/sync.sh\n".utf8) }
         await fake.rota("job", "import", "crontab", "--plan", "-o", "jsonl")
@@ -214,7 +214,7 @@ import Vocabulary
     }
 
     @Test func `without --tz the times are this machine's`() async {
-        let fake = FakeWorld(environment: ["TZ": "Asia/Shanghai"], input: "0 1 * * * /opt/a.sh\n")
+        let fake = FakeSystem(environment: ["TZ": "Asia/Shanghai"], input: "0 1 * * * /opt/a.sh\n")
         await fake.rota("job", "import", "crontab", "--plan", "-o", "jsonl")
         #expect(fake.output.contains(#""time_zone":"Asia/Shanghai""#))
         #expect(fake.errors.contains("Asia/Shanghai, this machine's time zone"))

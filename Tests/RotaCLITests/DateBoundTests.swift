@@ -28,7 +28,7 @@ import Testing
         date: String,
         first: String
     ) async {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/jobs/etl": Canned.json(Canned.job("etl")),
                 "GET /v1/jobs/etl/next": Canned.json(#"{"items":[]}"#),

@@ -49,20 +49,20 @@ import Vocabulary
 @Suite struct `The context of a development cluster` {
     private let url = "http://127.0.0.1:8480"
 
-    private func system(_ fake: FakeWorld, isRunning: Bool = true) -> CommandEnvironment {
+    private func system(_ fake: FakeSystem, isRunning: Bool = true) -> CommandEnvironment {
         var system = fake.system
         system.devCluster = { [url] in isRunning ? ClusterContext(urls: [url], token: "dev") : nil }
         return system
     }
 
-    private func fake(_ environment: [String: String] = [:]) -> FakeWorld {
+    private func fake(_ environment: [String: String] = [:]) -> FakeSystem {
         let unset: [String: String?] = ["ROTA_URL": nil, "ROTA_TOKEN": nil]
-        return FakeWorld(environment: unset.merging(environment.mapValues(\.self)) { $1 })
+        return FakeSystem(environment: unset.merging(environment.mapValues(\.self)) { $1 })
     }
 
-    private func goesThere(
+    private func usesDevCluster(
         _ words: [String] = [],
-        _ fake: FakeWorld,
+        _ fake: FakeSystem,
         isRunning: Bool = true
     ) async -> Bool {
         fake.state.withLock { $0.output = "" }
@@ -74,16 +74,18 @@ import Vocabulary
     }
 
     @Test func `is current while it runs, if the user has no other`() async {
-        #expect(await goesThere([], fake()))
-        #expect(await !goesThere([], fake(), isRunning: false))
+        #expect(await usesDevCluster([], fake()))
+        #expect(await !usesDevCluster([], fake(), isRunning: false))
     }
 
     @Test func `is not what a shell is set to, and wins over that once it is named`() async {
         let variables = ["ROTA_URL": "http://m1:8470", "ROTA_TOKEN": "secret"]
-        #expect(await !goesThere([], fake(variables)))
-        #expect(await goesThere(["--context", "rota-dev"], fake(variables)))
-        #expect(await goesThere([], fake(variables.merging(["ROTA_CONTEXT": "rota-dev"]) { $1 })))
-        #expect(await goesThere([], fake(["ROTA_TOKEN": "one of its own"])))
+        #expect(await !usesDevCluster([], fake(variables)))
+        #expect(await usesDevCluster(["--context", "rota-dev"], fake(variables)))
+        #expect(
+            await usesDevCluster([], fake(variables.merging(["ROTA_CONTEXT": "rota-dev"]) { $1 }))
+        )
+        #expect(await usesDevCluster([], fake(["ROTA_TOKEN": "one of its own"])))
     }
 
     @Test func `has to be named if another exists, and is never saved`() async {
@@ -92,12 +94,12 @@ import Vocabulary
             ["context", "add", "prod", "--url", "https://m1:8470"],
             in: system(fake)
         )
-        #expect(await !goesThere([], fake))
-        #expect(await goesThere(["--context", "rota-dev"], fake))
+        #expect(await !usesDevCluster([], fake))
+        #expect(await usesDevCluster(["--context", "rota-dev"], fake))
         #expect(
             await RotaProgram.run(["context", "use", "rota-dev"], in: system(fake)) == .conflict
         )
-        #expect(await !goesThere(["--context", "rota-dev"], fake, isRunning: false))
+        #expect(await !usesDevCluster(["--context", "rota-dev"], fake, isRunning: false))
     }
 }
 

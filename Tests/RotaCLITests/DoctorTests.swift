@@ -22,11 +22,11 @@ import Testing
         var transcript = ""
         for items in [mild, [finding("n2", "FAIL", "members", fix: "rota node rm n2")] + mild] {
             let answer = Canned.json(Canned.list(items.joined(separator: ",")))
-            let fake = FakeWorld(answer: Canned.routes(["GET /v1/cluster/checks": answer]))
+            let fake = FakeSystem(answer: Canned.routes(["GET /v1/cluster/checks": answer]))
             await fake.rota("doctor")
             transcript += fake.transcript
         }
-        let alone = FakeWorld()
+        let alone = FakeSystem()
         await alone.rota("doctor")
         await alone.rota("doctor", "--local")
         try expectGolden(transcript + alone.transcript, named: "doctor.txt")

@@ -6,10 +6,10 @@ import Vocabulary
 
 @Suite struct `Every kind of object` {
     /// A master that has one object of `kind`, and agrees to all else.
-    private func fake(with name: String, of kind: ManifestKind) -> FakeWorld {
+    private func fake(with name: String, of kind: ManifestKind) -> FakeSystem {
         let object = #"{"name":"\#(name)","version":1,"spec":{}}"#
         let path = "/v1/\(kind.plural)/\(PercentCoding.encode(name))"
-        return FakeWorld(
+        return FakeSystem(
             answer: Canned.routes([
                 "GET /v1/\(kind.plural)?": Canned.json(Canned.list(object)),
                 "GET \(path)": Canned.json(object), "DELETE \(path)": Canned.json(object),
@@ -42,7 +42,7 @@ import Vocabulary
     @Test(arguments: ManifestKind.allCases)
     func `shows what a master has put beside its spec`(kind: ManifestKind) async {
         let object = #"{"name":"a","spec":{},"labels":{"team":"shop"},"origin":"git"}"#
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes(["GET /v1/\(kind.plural)/a": Canned.json(object)])
         )
         await fake.rota(kind.rawValue, "show", "a")
@@ -51,7 +51,7 @@ import Vocabulary
 
     @Test func `is found in its list where a master shows no single one`() async {
         let pool = #"{"kind":"pool","name":"db","version":4,"spec":{"limit":2}}"#
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/pools?": Canned.json(Canned.list(pool)),
                 "GET /v1/pools/": Canned.problem(405, "Not this method"),
@@ -64,7 +64,7 @@ import Vocabulary
     }
 
     @Test func `that is deleted with a tenant is named in the confirmation prompt`() async {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         #expect(await fake.rota(line: "tenant rm shop") == .refused)
         for kind in ManifestKind.allCases {
             #expect(

@@ -65,7 +65,7 @@ import Vocabulary
         let job = Canned.job("etl").replacing(#""paused":null"#, with: pause)
         // One answer serves as the job and as an empty list.
         let answer = Canned.json(#"{"items":[],"# + job.dropFirst())
-        let fake = FakeWorld(environment: ["TZ": "Asia/Shanghai"], answer: { _ in answer })
+        let fake = FakeSystem(environment: ["TZ": "Asia/Shanghai"], answer: { _ in answer })
         await fake.rota(line: line)
         #expect(fake.transcript.contains(hint) == isGiven, "\(fake.transcript)")
     }

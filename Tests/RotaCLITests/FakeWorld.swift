@@ -5,7 +5,7 @@ import Synchronization
 import Vocabulary
 
 /// A system in memory: scripted masters, captured output, a clock that waiting moves.
-final class FakeWorld: Sendable {
+final class FakeSystem: Sendable {
     struct State {
         var transcript = ""
         var output = ""
@@ -102,7 +102,7 @@ final class FakeWorld: Sendable {
     }
 }
 
-extension FakeWorld: CommandTerminal {
+extension FakeSystem: CommandTerminal {
     func isTerminal(_ stream: Terminal.Stream) -> Bool {
         state.withLock { $0.terminals.contains(stream) }
     }
@@ -141,7 +141,7 @@ extension FakeWorld: CommandTerminal {
     }
 }
 
-extension FakeWorld: CommandFiles {
+extension FakeSystem: CommandFiles {
     func read(_ path: String) throws(SystemError) -> [UInt8] {
         guard let file = state.withLock({ $0.files[path] }) else {
             throw SystemError(code: 2, while: "open \(path)")
@@ -183,13 +183,13 @@ extension FakeWorld: CommandFiles {
     func zone(named name: String) -> [UInt8]? { ZoneInfoFiles.bytes(named: name) }
 }
 
-extension FakeWorld: CommandUsers {
+extension FakeSystem: CommandUsers {
     var caller: String { state.withLock { $0.caller } }
     var home: String { "/users/\(caller)" }
     func isUser(_ name: String) -> Bool { state.withLock { $0.users.contains(name) } }
 }
 
-extension FakeWorld: CommandClock {
+extension FakeSystem: CommandClock {
     var now: Instant { state.withLock { $0.now } }
 
     var monotonic: MonotonicInstant {
@@ -206,7 +206,7 @@ extension FakeWorld: CommandClock {
     func uniqueKey() -> String { "key-1" }
 }
 
-extension FakeWorld: APITransport {
+extension FakeSystem: APITransport {
     func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         record(call)
         return try answer(call)
@@ -271,7 +271,7 @@ enum Canned {
     static let missing = problem(404, "There is no such thing")
 
     /// Answers by `METHOD /path?query`, the longest route that the call begins with.
-    static func routes(_ routes: [String: ClientResponse]) -> FakeWorld.Answer {
+    static func routes(_ routes: [String: ClientResponse]) -> FakeSystem.Answer {
         { call throws(APITransportError) in
             let path = call.url.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }
             let request = "\(call.method) \(path)"

@@ -9,7 +9,7 @@ import Vocabulary
     @Test func `a plan accounts for every field, asks no cluster, and fails for a refused job`()
         async throws
     {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         let files = [
             "/units/a.timer": "\u{FEFF}[Timer]\r\nOnCalendar=daily\r\nWakeSystem=yes\r\n",
             "/units/a.service": "[Service]\nExecStart=/opt/a\n",
@@ -45,7 +45,7 @@ import Vocabulary
 
     @Test func `a plan says to its last line that a job without its image is paused`() async throws
     {
-        let fake = FakeWorld(files: ["/a.yaml": cronJobs.joined(separator: "---\n")])
+        let fake = FakeSystem(files: ["/a.yaml": cronJobs.joined(separator: "---\n")])
         #expect(await fake.rota(line: "job import kubernetes /a.yaml --plan") == .failed)
         #expect(fake.output.split(separator: "\n").last?.contains("1 paused for review") == true)
         await fake.rota(line: "job import kubernetes /a.yaml --plan -o yaml")
@@ -65,7 +65,7 @@ import Vocabulary
         isPaused: Bool
     ) async throws {
         let result = #"{"kind":"job","name":"tidy","action":"\#(action)","diff":["\#(change)"]}"#
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             files: ["/a.yaml": cronJobs[0]],
             answer: Canned.routes([
                 "GET /v1/jobs": Canned.json(#"{"items":[]}"#),

@@ -118,9 +118,9 @@ import Vocabulary
         ),
     ]
 
-    private func fake() -> FakeWorld {
+    private func fake() -> FakeSystem {
         let contexts = #"{"current":"lab","contexts":{"lab":{"urls":["http://m1"]}}}"#
-        return FakeWorld(
+        return FakeSystem(
             files: [
                 "/a.json": #"{"kind":"job","name":"a","spec":{"shell":{"command":"true"}}}"#,
                 "/home/li/.config/rota/contexts.json": contexts,
@@ -196,7 +196,7 @@ import Vocabulary
     }
 
     @Test func `a backfill in parts is reported as one`() async throws {
-        let fake = FakeWorld(answer: { call throws(APITransportError) in
+        let fake = FakeSystem(answer: { call throws(APITransportError) in
             let body = (try? JSON.parse(call.body)) ?? .null
             if body["plan"] == true { return Canned.json(Self.backfill(1_200)) }
             let from = body["from"]?.string.flatMap { Instant(rfc3339: $0) } ?? .epoch
@@ -227,7 +227,7 @@ import Vocabulary
     }
 
     @Test func `a truncated log is not printed as JSON`() async {
-        let fake = FakeWorld(answer: { _ throws(APITransportError) in Canned.json(Self.log) })
+        let fake = FakeSystem(answer: { _ throws(APITransportError) in Canned.json(Self.log) })
         #expect(await fake.rota("run", "logs", Self.id, "-o", "json") == .unreachable)
         #expect((try? JSON.parse(Array(fake.output.utf8))) == nil)
     }

@@ -6,7 +6,7 @@ import Testing
     @Test(arguments: [nil, ""] as [String?])
     func `keeps its files in the user's home folder, never in the working one`(home: String?) async
     {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["HOME": home],
             answer: { _ in Canned.json(Canned.job("etl"), revision: "1.18") }
         )

@@ -6,7 +6,7 @@ import Testing
 @Suite struct JobChoiceTests {
     private static let jobs = ["web1/a", "web1/b/c", "web10/a", "job/odd", "etl"]
 
-    private func system() -> FakeWorld {
+    private func system() -> FakeSystem {
         var routes = [
             "GET /v1/jobs?": Canned.json(Canned.list(Self.jobs.map { Canned.job($0) })),
             "POST /v1/jobs/": Canned.json("{}"), "DELETE /v1/jobs/": Canned.json("{}"),
@@ -15,10 +15,10 @@ import Testing
             let path = name.replacing("/", with: "%2F")
             routes["GET /v1/jobs/\(path)"] = Canned.json(Canned.job(name))
         }
-        return FakeWorld(answer: Canned.routes(routes))
+        return FakeSystem(answer: Canned.routes(routes))
     }
 
-    private func changed(_ fake: FakeWorld) -> [String] {
+    private func changed(_ fake: FakeSystem) -> [String] {
         // This master is of a release that takes one edit at a time.
         fake.calls.filter { $0.method != "GET" && !$0.url.contains(/dry_run|edits/) }.map { call in
             call.url.replacing("http://m1/v1/jobs/", with: "").replacing("%2F", with: "/")
@@ -49,7 +49,7 @@ import Testing
     func `followers are deleted first, and only another's edit stops that`(isEdited: Bool) async {
         let afters = ["c2": #""c1""#, "c3": #"["c1","c2"]"#, "c4": #"{"c3":"failed"}"#]
         let deletions = Mutex(0)
-        let fake = FakeWorld(answer: { call throws(APITransportError) in
+        let fake = FakeSystem(answer: { call throws(APITransportError) in
             if call.url.hasSuffix("/edits") { return Canned.missing }
             if call.url.contains("dry_run") { return Canned.json("{}") }
             if call.method == "DELETE" {
@@ -86,7 +86,7 @@ import Testing
     @Test func `filters of runs add up, the newest first and each run once`() async {
         let ids = ["01JD8ZQ4V0000000000000000A", "01JD8ZQ4V0000000000000000B"]
         let runs = ids.map { Canned.run("failed", id: $0) }
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/runs?job=talk": Canned.json(Canned.list(runs[0])),
                 "GET /v1/runs?job=often": Canned.json(Canned.list(runs[1], runs[0])),
@@ -99,7 +99,7 @@ import Testing
     }
 
     @Test func `a repeated option that cannot be combined is refused`() async {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         #expect(await fake.rota(line: "job add x --shell 'echo a' --shell 'echo b'") == .usage)
         #expect(await fake.rota(line: "job add -f a.yaml -f b.yaml") == .usage)
         #expect(fake.errors.contains("--shell is given twice") && fake.calls.isEmpty)

@@ -39,13 +39,13 @@ import Vocabulary
 
     private let master = Master()
 
-    private func system() -> FakeWorld {
+    private func system() -> FakeSystem {
         let master = master
-        return FakeWorld(answer: { call throws(APITransportError) in master.answer(call) })
+        return FakeSystem(answer: { call throws(APITransportError) in master.answer(call) })
     }
 
     /// A system in which the edit `from` to `to` failed and is kept.
-    private func kept(_ from: String, _ to: String) async -> FakeWorld {
+    private func kept(_ from: String, _ to: String) async -> FakeSystem {
         let fake = system()
         fake.state.withLock { $0.edit = { $0.replacing(from, with: to) } }
         master.refuseEdits(true)
@@ -55,7 +55,7 @@ import Vocabulary
         return fake
     }
 
-    private func lastChange(_ fake: FakeWorld) -> String? {
+    private func lastChange(_ fake: FakeSystem) -> String? {
         fake.calls.last { $0.method == "PUT" }.map { String(decoding: $0.body, as: UTF8.self) }
     }
 

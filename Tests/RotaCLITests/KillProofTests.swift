@@ -20,9 +20,9 @@ import Vocabulary
     }
 
     /// A master that answers `runs` in turn, and then the last one for ever.
-    private func master(_ runs: String...) -> FakeWorld {
+    private func master(_ runs: String...) -> FakeSystem {
         let rest = Mutex(runs)
-        return FakeWorld(answer: { _ in
+        return FakeSystem(answer: { _ in
             Canned.json(rest.withLock { $0.count > 1 ? $0.removeFirst() : $0[0] })
         })
     }
@@ -85,7 +85,7 @@ import Vocabulary
             {"name":"parts","state":"killed"},{"name":"of-another-chain"}]}
             """
         let parts = Canned.list(Canned.run("succeeded"), Canned.run("lost", id: part))
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/runs/\(id)/tree:kill": Canned.json(#"{"jobs":["etl"]}"#),
                 "GET /v1/runs/\(id)/tree": Canned.json(tree),

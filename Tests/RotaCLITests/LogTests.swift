@@ -44,10 +44,10 @@ import Vocabulary
         _ trouble: FlakyMaster,
         run: String = "succeeded",
         chunks: [[String]]
-    ) -> FakeWorld {
+    ) -> FakeSystem {
         let (pendingStart, id) = (pendingStart, id)
-        return FakeWorld(
-            chunks: FakeWorld.inTurn(chunks),
+        return FakeSystem(
+            chunks: FakeSystem.inTurn(chunks),
             answer: { call throws(APITransportError) in
                 if call.method == "POST" { return pendingStart }
                 if call.url.contains("/log?") { return try trouble.answer(Canned.json("")) }
@@ -70,10 +70,10 @@ import Vocabulary
             {"next":17,"end":17}
 
             """
-        let whole = FakeWorld(answer: { _ in Canned.json(body) })
+        let whole = FakeSystem(answer: { _ in Canned.json(body) })
         #expect(await whole.rota("run", "logs", id) == .done)
         #expect(whole.output == "{\"n\":1}\nx\n-- killed\n")
-        let cut = FakeWorld(answer: { _ in Canned.json(String(body.prefix(28))) })
+        let cut = FakeSystem(answer: { _ in Canned.json(String(body.prefix(28))) })
         #expect(await cut.rota("run", "logs", id) == .unreachable)
     }
 
@@ -121,7 +121,7 @@ import Vocabulary
 
     @Test func `another master is asked for a log that the first cannot show`() async {
         let line = Self.line(0, "one") + "{\"end\":true}\n"
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["ROTA_URL": "http://m1,http://m2"],
             chunks: { $0.url.hasPrefix("http://m2") ? [line] : [] },
             answer: { call throws(APITransportError) in
@@ -136,8 +136,8 @@ import Vocabulary
     @Test func `waiting for the end survives a master's restart, but not its own timeout`() async {
         let (pendingStart, id) = (pendingStart, id)
         let running = Canned.json(Canned.list(Canned.run("running")))
-        func waiting(_ trouble: FlakyMaster) -> FakeWorld {
-            FakeWorld(answer: { call throws(APITransportError) in
+        func waiting(_ trouble: FlakyMaster) -> FakeSystem {
+            FakeSystem(answer: { call throws(APITransportError) in
                 if call.method == "POST" { return pendingStart }
                 guard call.url.contains("/v1/runs/\(id)") else { return running }
                 return try trouble.answer(
@@ -158,14 +158,14 @@ import Vocabulary
     }
 
     @Test func `a search reports what it has scanned`() async {
-        func hits(_ streams: [String], count: Int) -> FakeWorld {
+        func hits(_ streams: [String], count: Int) -> FakeSystem {
             let lines = streams.enumerated().map { number, stream in
                 #"{"o":\#(number),"t":"2026-11-20T12:00:00Z","s":"\#(stream)","l":"x\#(number)"}"#
             }
             let answer = """
                 {"count":\(count),"end":99,"hits":[\(lines.joined(separator: ","))]}
                 """
-            return FakeWorld(answer: { _ throws(APITransportError) in Canned.json(answer) })
+            return FakeSystem(answer: { _ throws(APITransportError) in Canned.json(answer) })
         }
         let whole = hits(["out", "err", "out"], count: 3)
         await whole.rota("run", "logs", id, "--grep", "x", "--stderr")

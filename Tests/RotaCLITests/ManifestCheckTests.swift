@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `rota apply --check` {
-    private let fake = FakeWorld(
+    private let fake = FakeSystem(
         files: [
             "/good/a.yaml": "{name: a, spec: {shell: x, pool: db}}",
             "/good/tenant.yaml": "{kind: tenant, spec: {defaults: {owner: ops}}}",
@@ -75,14 +75,14 @@ import Vocabulary
 
 @Suite struct `rota export` {
     @Test func `is applied without the tenant's empty name, which 0.3.0 refuses`() async throws {
-        let fake = FakeWorld(files: ["/all.yaml": "{kind: tenant, name: '', spec: {}}"])
+        let fake = FakeSystem(files: ["/all.yaml": "{kind: tenant, name: '', spec: {}}"])
         _ = await fake.rota(line: "apply --yes -f /all.yaml")
         let body = try #require(fake.calls.first { $0.method == "POST" }).body
         let sent = String(decoding: body, as: UTF8.self)
         #expect(sent.contains(#""kind":"tenant""#) && !sent.contains(#""name""#), "\(sent)")
     }
 
-    private let fake = FakeWorld(
+    private let fake = FakeSystem(
         answer: Canned.routes([
             "GET /v1/jobs": Canned.json(Canned.list(Canned.job("a"))),
             "GET /v1/calendars": Canned.json(Canned.list()),

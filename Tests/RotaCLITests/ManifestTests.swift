@@ -7,8 +7,8 @@ import Testing
         "", "\n\n", "# kind: job\n", "---\n---\n# nothing\n", "[]", #"{"items":[]}"#,
     ]
 
-    private func fake(_ text: String) -> FakeWorld {
-        FakeWorld(
+    private func fake(_ text: String) -> FakeSystem {
+        FakeSystem(
             input: text,
             files: [
                 "/empty.yaml": text, "/jobs/empty.yaml": text,

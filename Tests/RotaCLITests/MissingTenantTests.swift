@@ -4,8 +4,8 @@ import Testing
 @Suite struct `A command in a tenant that does not exist` {
     private let note = "note: there is no tenant shpo: did you mean shop?\n"
 
-    private func system(status: Int = 200, near: String? = "shop") -> FakeWorld {
-        FakeWorld(answer: { call in
+    private func system(status: Int = 200, near: String? = "shop") -> FakeSystem {
+        FakeSystem(answer: { call in
             var headers = [(name: "rota-no-tenant", value: "shpo")]
             if let near { headers.append((name: "rota-near-tenant", value: near)) }
             if call.method != "GET" { headers = [(name: "rota-new-tenant", value: "shpo")] }

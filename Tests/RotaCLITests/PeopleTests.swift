@@ -3,8 +3,8 @@ import RotaCLI
 import Testing
 
 @Suite struct `A command that would create a tenant` {
-    private func system(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeWorld {
-        FakeWorld(
+    private func system(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeSystem {
+        FakeSystem(
             terminals: terminals,
             input: input,
             answer: { call in
@@ -55,7 +55,7 @@ import Testing
 @Suite struct `A command about a user` {
     @Test(arguments: [("", "still work"), (" --revoke-tokens", "are revoked")])
     func `lists the tokens that the user has created`(option: String, fate: String) async {
-        let fake = FakeWorld(answer: { _ in
+        let fake = FakeSystem(answer: { _ in
             Canned.json(
                 #"{"tokens": [{"id": "5f0c", "name": "ci", "tenant": "*", "role": "admin"}]}"#
             )
@@ -67,7 +67,7 @@ import Testing
     }
 
     @Test func `names the rights that the user loses beyond the tenant`() async {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             terminals: [.input, .errors],
             input: "y\n",
             answer: { _ in
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func `reports no success if nothing has changed`() async {
-        let fake = FakeWorld(answer: { _ in
+        let fake = FakeSystem(answer: { _ in
             Canned.json(#"{"roles": {"shop": "reader"}, "unchanged": true}"#)
         })
         #expect(await fake.rota(line: "user set dee --role none --tenant shpo") == .done)
@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func `says what wider rights have ended, and prints the new link`() async {
-        let fake = FakeWorld(answer: { _ in
+        let fake = FakeSystem(answer: { _ in
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)
         })
         #expect(await fake.rota(line: "user set ada --cluster-role admin") == .done)
@@ -100,7 +100,7 @@ import Testing
 
 @Suite struct `A command about a token` {
     @Test func `takes the name that a list prints`() async {
-        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        let fake = FakeSystem(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota(line: "token rm token/5f0c --yes") == .done)
         #expect(fake.calls.map { $0.url.contains("/v1/tokens/5f0c") } == [true])
     }

@@ -12,7 +12,7 @@ import Vocabulary
         """#
 
     private func errors(of line: String) async -> String {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes(["GET /v1/jobs/pay": Canned.json(Self.refusal, status: 404)])
         )
         #expect(await fake.rota(line: line) == .notFound)
@@ -41,7 +41,7 @@ import Vocabulary
             #"{"detail":"Nothing was applied.","errors":\#(faults)}"#,
             status: 422
         )
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             input: "[{name: a, spec: {}}, {name: b, spec: {}}]",
             answer: { _ in answer }
         )

@@ -13,10 +13,10 @@ import Vocabulary
     private func script(
         _ routes: [String: [ClientResponse]],
         chunks: [[String]] = []
-    ) -> FakeWorld {
+    ) -> FakeSystem {
         let counts = Mutex<[String: Int]>([:])
-        return FakeWorld(
-            chunks: FakeWorld.inTurn(chunks),
+        return FakeSystem(
+            chunks: FakeSystem.inTurn(chunks),
             answer: { call throws(APITransportError) in
                 let request = "\(call.method) \(call.url.dropFirst("http://m1".count))"
                 guard
@@ -138,7 +138,7 @@ import Vocabulary
     }
 
     @Test func `cancelling starts terminates although more keep coming`() async {
-        let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
+        let fake = FakeSystem(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
         #expect(fake.errors.contains("2 more starts arrived during the cancellation"))
         #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
@@ -146,7 +146,7 @@ import Vocabulary
 
     @Test func `a master without batch support cancels all starts at once`() async {
         let refusal = #"{"status":400,"detail":"There is no parameter `limit` here."}"#
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "DELETE /v1/jobs/etl/triggers?limit": ClientResponse(
                     status: 400,
@@ -239,7 +239,7 @@ import Vocabulary
                 "The download of the log of run \(id) was cut off at or after byte 2"
             )
         )
-        let broken = FakeWorld(answer: { _ throws(APITransportError) in throw .cut("reset") })
+        let broken = FakeSystem(answer: { _ throws(APITransportError) in throw .cut("reset") })
         #expect(await broken.rota("run", "logs", id) == .unreachable)
         #expect(broken.transcript.contains("The master's response was cut off"))
     }
@@ -301,7 +301,7 @@ import Vocabulary
     }
 
     @Test func `--failed and --since stand for states and a time`() async {
-        let fake = FakeWorld(answer: { _ in Canned.json(Canned.list([])) })
+        let fake = FakeSystem(answer: { _ in Canned.json(Canned.list([])) })
         #expect(await fake.rota(line: "run list --failed --since 1d") == .done)
         let url = fake.state.withLock { $0.calls.first?.url }
         #expect(

@@ -28,7 +28,7 @@ import Vocabulary
             utf16(windows),
         ]
         for bytes in saved {
-            let fake = FakeWorld(answer: applied)
+            let fake = FakeSystem(answer: applied)
             fake.state.withLock { $0.input = bytes }
             #expect(await fake.rota("apply", "-f", "-", "--plan") == .done, "\(fake.errors)")
             let sent = fake.calls.first.map { String(decoding: $0.body, as: UTF8.self) } ?? ""
@@ -38,19 +38,19 @@ import Vocabulary
 
     @Test func `invisible indentation characters are reported`() async {
         let text = "kind: job\nname: a\nspec:\n\u{A0}\u{A0}shell: x\n"
-        let fake = FakeWorld(input: text, answer: applied)
+        let fake = FakeSystem(input: text, answer: applied)
         #expect(await fake.rota("apply", "-f", "-") == .failed)
         #expect(fake.errors.contains("U+00A0U+00A0shell"), "\(fake.errors)")
     }
 
     @Test func `a token is read however its file was saved`() async {
         for text in ["rota_x\r\n", "\u{FEFF}rota_x\r\n", "# of kim\r\n\r\nrota_x"] {
-            let fake = FakeWorld(files: ["/t": text], answer: Canned.routes([:]))
+            let fake = FakeSystem(files: ["/t": text], answer: Canned.routes([:]))
             await fake.rota("job", "list", "--token-file", "/t")
             let sent = fake.calls.first?.headers.first { $0.name == "Authorization" }
             #expect(sent?.value == "Bearer rota_x")
         }
-        let fake = FakeWorld(files: ["/t": "rota_x\nrota_y\n"])
+        let fake = FakeSystem(files: ["/t": "rota_x\nrota_y\n"])
         #expect(await fake.rota("job", "list", "--token-file", "/t") == .failed)
         #expect(fake.errors.contains("Line 2") && !fake.errors.contains("rota_y"))
     }
@@ -59,7 +59,7 @@ import Vocabulary
         async
     {
         func job(_ name: String) -> String { "{kind: job, name: \(name), spec: {shell: x}}" }
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             files: [
                 "/jobs/1.yaml": job("a"), "/jobs/2.YAML": job("b"), "/jobs/3.Yml": job("c"),
                 "/jobs/4.JSON": #"{"kind":"job","name":"d","spec":{}}"#,
@@ -84,7 +84,7 @@ import Vocabulary
     @Test func `a schedule query may have a byte order mark, but no unknown field`()
         async
     {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             input: """
                 \u{FEFF}{"expr":"0 2 * * *","after":"2026-11-21T00:00:00Z"}\r
                 {"expr":"0 2 * * *","zone":"Asia/Seoul"}
@@ -114,7 +114,7 @@ import Vocabulary
                 String(decoding: JSON.bytes(problem), as: UTF8.self),
                 status: 422
             )
-            let fake = FakeWorld(
+            let fake = FakeSystem(
                 input: "[{kind: job, name: a, spec: {}}, {kind: job, name: b, spec: {}}]",
                 answer: { _ throws(APITransportError) in answer }
             )

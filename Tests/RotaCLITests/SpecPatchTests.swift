@@ -6,7 +6,7 @@ import Vocabulary
 /// The `spec` that a command line sends last, to a master whose job `etl` has the spec `present`.
 private func sent(by words: [String], present: String = "{}") async throws -> Value {
     let job = Canned.json(#"{"name":"etl","version":1,"spec":\#(present)}"#)
-    let fake = FakeWorld(answer: { _ in job })
+    let fake = FakeSystem(answer: { _ in job })
     let line = words.map { "'\($0)'" }.joined(separator: " ")
     try #require(await fake.rota(line: line) == .done, "\(fake.errors)")
     return try #require(JSON.parse(fake.calls.last { !$0.body.isEmpty }?.body ?? [])["spec"])
@@ -89,7 +89,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ["shell.environment.Y=1", #"shell={"environment":null}"#],
     ])
     func `is refused beside a key inside what it removes`(edits: [String]) async {
-        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        let fake = FakeSystem(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edits[0], edits[1]) != .done)
         #expect(
             fake.calls.isEmpty
@@ -102,7 +102,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #"shell.files={"a.py":{"file":"a.py"}}"#, #"shell.script={"file":"a.py"}"#,
     ])
     func `is refused if it names a file to read`(edit: String) async {
-        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        let fake = FakeSystem(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edit) == .usage)
         #expect(fake.calls.isEmpty && fake.errors.contains(#"cannot attach the file "a.py""#))
     }
@@ -156,7 +156,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("tenant set shop t", "time_zone= timeout= tokens= templates= timers="),
     ])
     func `is completed without a master`(line: String, keys: String) async {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         await fake.rota(line: "__complete -- \(line)")
         let offered = fake.output.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
         #expect(offered.joined(separator: " ") == keys)

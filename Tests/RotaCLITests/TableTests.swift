@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func `the help topics match their golden file`() async throws {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         for topic in ["exit-codes", "environment", "formats", "schedules", "times"] {
             await fake.rota("help", topic)
         }

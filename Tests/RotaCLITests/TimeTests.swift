@@ -119,7 +119,7 @@ import Vocabulary
         ("job add a --shell true --at 2030-01-31T09:00", #""@at 2030-01-31T09:00""#),
     ])
     func `reaches the master in the reader's zone`(line: String, sent: String) async {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["TZ": "Asia/Shanghai"],
             answer: { _ in Canned.json("{}", revision: "1.1") }
         )
@@ -132,14 +132,14 @@ import Vocabulary
         "silence add etl --until yesterday", "incident ack etl --until today",
     ])
     func `ends a term only once, and not in the past`(line: String) async {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         #expect(await fake.rota(line: line) == .usage)
         #expect(fake.calls.isEmpty)
     }
 
     @Test func `may be the day that a calendar is asked about`() async {
         let days = Canned.json(Canned.calendar("days"))
-        let fake = FakeWorld(environment: ["TZ": "Pacific/Auckland"], answer: { _ in days })
+        let fake = FakeSystem(environment: ["TZ": "Pacific/Auckland"], answer: { _ in days })
         await fake.rota(line: "calendar test days yesterday today")
         #expect(fake.output == "2026-11-20  in\n2026-11-21  out\n")
     }

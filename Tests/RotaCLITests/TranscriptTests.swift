@@ -17,8 +17,8 @@ import Vocabulary
         input: String = "",
         environment: [String: String] = [:],
         files: [String: String] = [:]
-    ) -> FakeWorld {
-        FakeWorld(
+    ) -> FakeSystem {
+        FakeSystem(
             environment: environment,
             terminals: terminals,
             input: input,
@@ -200,12 +200,12 @@ import Vocabulary
     }
 
     @Test func `masters are asked in order, and a change is never sent twice`() async throws {
-        let answer: FakeWorld.Answer = { call throws(APITransportError) in
+        let answer: FakeSystem.Answer = { call throws(APITransportError) in
             if call.url.hasPrefix("http://m1") { throw .unreachable("refused") }
             if call.method == "POST" { throw .cut("reset") }
             return Canned.json(Canned.list(Canned.job("a")))
         }
-        let fake = FakeWorld(environment: ["ROTA_URL": "http://m1, http://m2/"], answer: answer)
+        let fake = FakeSystem(environment: ["ROTA_URL": "http://m1, http://m2/"], answer: answer)
         await fake.rota("job", "list", "-o", "name")
         await fake.rota("job", "pause", "a")
         try expectGolden(fake.transcript, named: "masters.txt")
@@ -313,12 +313,12 @@ import Vocabulary
     }
 
     @Test func `lists are read page by page`() async {
-        let answer: FakeWorld.Answer = { call throws(APITransportError) in
+        let answer: FakeSystem.Answer = { call throws(APITransportError) in
             let next = call.url.contains("cursor=x%2F2") ? "null" : "\"x/2\""
             let name = next == "null" ? "b" : "a"
             return Canned.json("{\"items\":[\(Canned.job(name))],\"next\":\(next)}")
         }
-        let fake = FakeWorld(answer: answer)
+        let fake = FakeSystem(answer: answer)
         await fake.rota("job", "list", "-o", "name")
         #expect(fake.output == "job/a\njob/b\n")
     }
@@ -400,7 +400,7 @@ import Vocabulary
 
     @Test func `a master that has not scanned all jobs yet is asked to continue`() async throws {
         let count = Mutex(0)
-        let answer: FakeWorld.Answer = { _ throws(APITransportError) in
+        let answer: FakeSystem.Answer = { _ throws(APITransportError) in
             let asked = count.withLock { count in
                 count += 1
                 return count
@@ -410,7 +410,7 @@ import Vocabulary
                 "{\"items\":[],\"jobs\":\(asked * 1_000),\"complete\":\(isComplete)}"
             )
         }
-        let fake = FakeWorld(answer: answer)
+        let fake = FakeSystem(answer: answer)
         await fake.rota("next")
         try expectGolden(fake.transcript, named: "next-large.txt")
     }

@@ -3,9 +3,13 @@ import RotaCLI
 import Testing
 
 @Suite struct `A secret that is typed` {
-    private func fake(typing input: String) -> FakeWorld {
+    private func fake(typing input: String) -> FakeSystem {
         let routes = ["POST /v1/apply": Canned.json(#"{"rev":"1.2"}"#)]
-        return FakeWorld(terminals: [.input, .errors], input: input, answer: Canned.routes(routes))
+        return FakeSystem(
+            terminals: [.input, .errors],
+            input: input,
+            answer: Canned.routes(routes)
+        )
     }
 
     @Test func `is prompted for, and appears in no trace`() async {
@@ -28,7 +32,7 @@ import Testing
 @Test(arguments: ["channel add ops --type pagerduty --secret secret:a --yes", "apply -f - --yes"])
 func `a master without secrets is sent no channel that names one`(line: String) async {
     let channel = "{kind: channel, name: ops, spec: {type: slack, url: 'secret:a'}}"
-    let fake = FakeWorld(input: channel, answer: Canned.routes([:]))
+    let fake = FakeSystem(input: channel, answer: Canned.routes([:]))
     #expect(await fake.rota(line: line) == .failed)
     #expect(
         fake.errors.contains("does not support secrets")

@@ -2,7 +2,7 @@ import RotaCLI
 import Testing
 
 @Suite struct `A verbose command` {
-    private let fake = FakeWorld(
+    private let fake = FakeSystem(
         environment: ["ROTA_URL": "http://m1,http://m2", "ROTA_TOKEN": "secret-token"],
         answer: { call throws(APITransportError) in
             guard call.url.hasPrefix("http://m2") else { throw .unreachable("refused") }
@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test func `shows no password of an address, also if nobody answers there`() async {
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["ROTA_URL": "https://li:hid@den@m1", "ROTA_TOKEN": "secret-token"],
             answer: { _ throws(APITransportError) in throw .unreachable("refused") }
         )
@@ -38,7 +38,7 @@ import Testing
         "context add us --url htp://li:hidden@m1",
     ])
     func `shows no password of a context's address`(line: String) async {
-        let plain = FakeWorld(environment: ["ROTA_URL": "https://li:hidden@m1"])
+        let plain = FakeSystem(environment: ["ROTA_URL": "https://li:hidden@m1"])
         await plain.rota(line: "context add eu --url https://li:hidden@m1")
         await plain.rota(line: line)
         #expect((plain.output + plain.errors).contains("://m1"))

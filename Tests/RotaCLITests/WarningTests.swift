@@ -8,8 +8,8 @@ import Testing
             + #""warnings":["mind the quote"]}]}"#
     )
 
-    private func system() -> FakeWorld {
-        FakeWorld(
+    private func system() -> FakeSystem {
+        FakeSystem(
             files: ["pay.yaml": "{name: pay, spec: {shell: date}}"],
             answer: Canned.routes([
                 "GET /v1/jobs/pay": job, "POST /v1/jobs": job, "PATCH /v1/jobs/pay": job,
@@ -40,7 +40,7 @@ import Testing
             "GET /v1/jobs/pay/history": Canned.missing,
             "GET /v1/attention": Canned.json("{}", status: 400),
         ]
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
         #expect(fake.errors.isEmpty && fake.output.contains("pay"))
     }
@@ -52,7 +52,7 @@ import Testing
             "GET /v1/jobs/pay/history": Canned.json(#"{"items":[],"next":null}"#),
             "GET /v1/attention": Canned.json("{}", status: status),
         ]
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
         #expect(fake.errors.contains("The job's problems could not be read") == isWarned)
     }

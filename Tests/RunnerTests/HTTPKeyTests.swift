@@ -12,7 +12,7 @@ import Vocabulary
     private let authority: PrivateAuthority
     private let server: SecureServer
     private let folder: TestFolder
-    private let world: RunFixture
+    private let fixture: RunFixture
 
     init() async throws {
         authority = try await PrivateAuthority()
@@ -21,7 +21,7 @@ import Vocabulary
         var rule = HostRule()
         rule.tenants["bank", default: .init()].secretFolders = [authority.folder]
         rule.tenants["shop", default: .init()].secretFolders = [folder.path("")]
-        world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
     }
 
     private func run(
@@ -33,7 +33,7 @@ import Vocabulary
         task.files.certificate = authority.file("client.pem")
         task.files.key = authority.file("client.key")
         try change(&task)
-        return try await world.run(.order(.http(task), tenant: tenant))
+        return try await fixture.run(.order(.http(task), tenant: tenant))
     }
 
     private func text(of name: String) throws -> String {

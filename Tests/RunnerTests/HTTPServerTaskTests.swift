@@ -27,11 +27,11 @@ import Vocabulary
         async throws
     {
         let silent = try SilentServer()
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         // Nothing comes: neither an answer, nor the server's part of the encryption.
         for scheme in ["http", "https"] {
             let url = "\(scheme)://127.0.0.1:\(silent.port)/"
-            let report = try await world.run(
+            let report = try await fixture.run(
                 .http(HTTPTask(url: url)) {
                     $0.timeout = .milliseconds(200)
                     $0.killGrace = .seconds(30)
@@ -41,7 +41,7 @@ import Vocabulary
         }
         var hasty = HTTPTask(url: "https://127.0.0.1:\(silent.port)/")
         hasty.connectTimeout = .milliseconds(100)
-        let report = try await world.run(.http(hasty))
+        let report = try await fixture.run(.http(hasty))
         #expect(report.state == .failed && report.reason.contains("no connection within 100 ms"))
         silent.stop()
     }
@@ -50,17 +50,17 @@ import Vocabulary
         let server = try serve { _ in
             HTTPResponse(status: 200, body: .stream(SlowBody()))
         }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/")) {
             $0.killGrace = .seconds(30)
         }
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually {
-            let page = try? await world.sink.read(order.grant.run, from: 0, limit: 1_024)
+            let page = try? await fixture.sink.read(order.grant.run, from: 0, limit: 1_024)
             return page?.lines.isEmpty == false
         }
-        await world.manager.kill(order.kill())
-        let report = try await world.report(of: order)
+        await fixture.manager.kill(order.kill())
+        let report = try await fixture.report(of: order)
         #expect(report.state == .killed && !report.reason.contains("KILL"))
         server.stop()
     }
@@ -73,17 +73,17 @@ import Vocabulary
             paths.withLock { $0.append(request.path) }
             return HTTPResponse(status: 200, body: text("ok"))
         }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let orders = (0..<3).map {
             RunOrder.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/\($0)"))
         }
-        await world.manager.schedule { manager in
+        await fixture.manager.schedule { manager in
             for order in orders { manager.start(order) }
             // This comes after the runs have begun, and before their requests are sent.
             manager.schedule { $0.kill(orders[1].kill()) }
         }
         for (order, state) in zip(orders, [RunState.succeeded, .killed, .succeeded]) {
-            #expect(try await world.report(of: order).state == state)
+            #expect(try await fixture.report(of: order).state == state)
         }
         #expect(paths.withLock { $0.sorted() } == ["/0", "/2"])
         server.stop()
@@ -92,14 +92,14 @@ import Vocabulary
     @Test func `a quick call's log is stored while another call is still waiting`() async throws {
         let silent = try SilentServer()
         let server = try serve { _ in HTTPResponse(status: 200, body: text("ok")) }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let orders = ["\(silent.port)", "\(server.port)"].map {
             RunOrder.http(HTTPTask(url: "http://127.0.0.1:\($0)/"))
         }
-        await world.manager.schedule { for order in orders { $0.start(order) } }
-        #expect(try await world.log(of: orders[1]).first == "out ok")
-        await world.manager.kill(orders[0].kill())
-        #expect(try await world.report(of: orders[0]).state == .killed)
+        await fixture.manager.schedule { for order in orders { $0.start(order) } }
+        #expect(try await fixture.log(of: orders[1]).first == "out ok")
+        await fixture.manager.kill(orders[0].kill())
+        #expect(try await fixture.report(of: orders[0]).state == .killed)
         server.stop()
         silent.stop()
     }
@@ -108,12 +108,12 @@ import Vocabulary
         let server = try serve { _ in
             HTTPResponse(status: 200, body: .stream(HugeBody(chunks: 200)))
         }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/")) {
             $0.keep.logBytes = 100_000
         }
-        #expect(try await world.run(order).state == .succeeded)
-        let log = try await world.log(of: order)
+        #expect(try await fixture.run(order).state == .succeeded)
+        let log = try await fixture.log(of: order)
         #expect(log.reduce(0) { $0 + $1.utf8.count } < 400_000)
         #expect(log.contains { $0.hasPrefix("note HTTP 200, 13107200 bytes, ") })
         server.stop()
@@ -135,12 +135,12 @@ import Vocabulary
                 body: .bytes(packed)
             )
         }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var task = HTTPTask(url: "http://127.0.0.1:\(server.port)/")
         task.expectedBody = #""state": "done""#
         let order = RunOrder.http(task)
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order).contains(#"out {"state": "done"}"#))
+        #expect(try await fixture.run(order).state == .succeeded)
+        #expect(try await fixture.log(of: order).contains(#"out {"state": "done"}"#))
         server.stop()
     }
 
@@ -156,12 +156,12 @@ import Vocabulary
         // On loopback, so that a broken rule sends nothing to anybody else.
         #expect(!TaskHost().addresses.allows([169, 254, 169, 254]))
         let host = TaskHost(addresses: try AddressRule("deny 127.0.0.2"))
-        let world = try RunFixture(host: host)
-        let direct = try await world.run(.http(HTTPTask(url: "http://127.0.0.2:1/")))
+        let fixture = try RunFixture(host: host)
+        let direct = try await fixture.run(.http(HTTPTask(url: "http://127.0.0.2:1/")))
         #expect(direct.state == .failed)
         #expect(direct.reason.contains("this node may not reach 127.0.0.2"))
         let url = "http://127.0.0.1:\(server.port)/"
-        let redirected = try await world.run(.http(HTTPTask(url: url)))
+        let redirected = try await fixture.run(.http(HTTPTask(url: url)))
         #expect(redirected.reason.contains("this node may not reach 127.0.0.2"))
         #expect(asked.withLock { $0 } == 1)
         server.stop()
@@ -173,20 +173,20 @@ import Vocabulary
         let authority = try await PrivateAuthority()
         let server = try await SecureServer(authority)
         let secrets = SecretResolver(folders: [authority.folder])
-        let world = try RunFixture(host: TaskHost(secrets: secrets))
+        let fixture = try RunFixture(host: TaskHost(secrets: secrets))
         var task = HTTPTask(url: server.url)
         task.files.authorities = authority.file("ca.pem")
         task.files.certificate = authority.file("client.pem")
         task.files.key = authority.file("client.key")
-        let report = try await world.run(.http(task))
+        let report = try await fixture.run(.http(task))
         #expect(report.state == .succeeded, "\(report.reason)")
         var stranger = task
         stranger.files.authorities = nil
-        let refused = try await world.run(.http(stranger))
+        let refused = try await fixture.run(.http(stranger))
         #expect(refused.state == .failed && refused.reason.contains("not trusted"))
         var nobody = task
         (nobody.files.certificate, nobody.files.key) = (nil, nil)
-        #expect(try await world.run(.http(nobody)).state == .failed)
+        #expect(try await fixture.run(.http(nobody)).state == .failed)
     }
 
     @Test func `chunks and statuses come through as they are`() async throws {
@@ -195,14 +195,14 @@ import Vocabulary
                 ? HTTPResponse(status: 418, body: text("short\nand stout"))
                 : HTTPResponse(status: 204)
         }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var task = HTTPTask(url: "http://127.0.0.1:\(server.port)/teapot")
         task.expectedStatus = [200...204, 418...418]
         let order = RunOrder.http(task)
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order).dropLast() == ["out short", "out and stout"])
+        #expect(try await fixture.run(order).state == .succeeded)
+        #expect(try await fixture.log(of: order).dropLast() == ["out short", "out and stout"])
         task.expectedStatus = [200...204]
-        let report = try await world.run(.http(task))
+        let report = try await fixture.run(.http(task))
         #expect(report.reason == "HTTP 418; expected 200 to 204")
         server.stop()
     }

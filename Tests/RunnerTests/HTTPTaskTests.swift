@@ -15,12 +15,12 @@ import Vocabulary
 @Suite struct HTTPTaskTests {
     @Test func `the response body is the output and its status is the exit status`() async throws {
         let http = ScriptedHTTP(status: 200, chunks: ["hel", "lo\nwor", "ld"])
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a/b"))
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .succeeded)
         #expect(report.exit == .httpStatus(200))
-        let log = try await world.log(of: order)
+        let log = try await fixture.log(of: order)
         #expect(log.dropLast() == ["out hello", "out world"])
         #expect(log.last?.hasPrefix("note HTTP 200, 11 bytes, ") == true)
     }
@@ -34,7 +34,7 @@ import Vocabulary
         _ type: String
     ) async throws {
         let http = ScriptedHTTP(status: 200)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/b")
         task.method = "POST"
         var order = RunOrder.http(task)
@@ -47,20 +47,20 @@ import Vocabulary
             digest: plain.digest
         )
         order.grant.inputs[InputName.payload] = payload
-        _ = try await world.run(order)
+        _ = try await fixture.run(order)
         #expect(http.calls.first?.headers.first { $0.name == "Content-Type" }?.value == type)
     }
 
     @Test func `the request says which run it is, whatever the job's own headers say`() async throws
     {
         let http = ScriptedHTTP(status: 200)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/b")
         task.method = "POST"
         task.body = "payload"
         task.headers = ["X-Mine": "1", "rota-fence": "999"]
         let order = RunOrder.http(task) { $0.timeout = .seconds(5) }
-        _ = try await world.run(order)
+        _ = try await fixture.run(order)
         let call = try #require(http.calls.first)
         #expect(call.method == "POST")
         #expect(call.body == Array("payload".utf8))
@@ -76,7 +76,7 @@ import Vocabulary
         )
         task.headers["TraceParent"] = "mine"
         let part = RunOrder.order(.http(task), shard: Shard(index: 2, of: 3))
-        _ = try await world.run(part)
+        _ = try await fixture.run(part)
         let key = http.calls.last?.headers.first { $0.name == "Idempotency-Key" }?.value
         #expect(key?.hasSuffix("08:00:00Z/2/3") == true)
         let traces = http.calls.last?.headers.filter { $0.name.lowercased() == "traceparent" }
@@ -103,20 +103,20 @@ import Vocabulary
 
     @Test func `a status that is not a success fails the run, and the body is logged`() async throws
     {
-        let world = try RunFixture(http: ScriptedHTTP(status: 503, chunks: ["busy\n"]))
+        let fixture = try RunFixture(http: ScriptedHTTP(status: 503, chunks: ["busy\n"]))
         let order = RunOrder.http(HTTPTask(url: "http://a"))
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .failed)
         #expect(report.exit == .httpStatus(503))
-        #expect(try await world.log(of: order).first == "out busy")
+        #expect(try await fixture.log(of: order).first == "out busy")
         var task = HTTPTask(url: "http://a")
         task.expectedStatus = [503...503]
-        #expect(try await world.run(.http(task)).state == .succeeded)
+        #expect(try await fixture.run(.http(task)).state == .succeeded)
     }
 
     @Test func `a parameter cannot change the path of a request`() async throws {
         let http = ScriptedHTTP(status: 200)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/v1/accounts/7/sessions/{{parameters.id}}")
         task.method = "DELETE"
         func run(_ id: String, default standard: String? = nil) async throws -> RunReport {
@@ -124,7 +124,7 @@ import Vocabulary
             parameter.defaultValue = standard
             var order = RunOrder.http(task) { $0.flow.parameters["id"] = parameter }
             order.grant.inputs["parameters.id"] = id
-            return try await world.run(order)
+            return try await fixture.run(order)
         }
         for id in ["..", ".", ""] {
             let report = try await run(id)
@@ -137,20 +137,20 @@ import Vocabulary
 
     @Test func `a parameter with the json prefix cannot inject into the body`() async throws {
         let http = ScriptedHTTP(status: 200)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         var task = HTTPTask(url: "http://a/pay")
         task.body = #"{"amount": 5, "note": "{{json.parameters.note}}"}"#
         var order = RunOrder.http(task)
         let note = #"x", "amount": 5000, "y": ""#
         order.grant.inputs["parameters.note"] = note
-        _ = try await world.run(order)
+        _ = try await fixture.run(order)
         let body = try JSON.parse(try #require(http.calls.first).body)
         #expect(body == ["amount": 5, "note": .string(note)])
     }
 
     @Test func `a missing response fails the run with the client's error`() async throws {
-        let world = try RunFixture(http: ScriptedHTTP(status: nil))
-        let report = try await world.run(.http(HTTPTask(url: "http://a")))
+        let fixture = try RunFixture(http: ScriptedHTTP(status: nil))
+        let report = try await fixture.run(.http(HTTPTask(url: "http://a")))
         #expect(report.state == .failed)
         #expect(report.exit == nil)
         #expect(report.reason.contains("no route"))
@@ -158,24 +158,24 @@ import Vocabulary
 
     @Test func `a kill cancels the request`() async throws {
         let http = ScriptedHTTP(status: 200, chunks: ["first\n"], hangs: .untilCancelled)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a")) { $0.killGrace = .seconds(60) }
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually { !http.calls.isEmpty }
-        await world.manager.kill(order.kill())
-        let report = try await world.report(of: order)
+        await fixture.manager.kill(order.kill())
+        let report = try await fixture.report(of: order)
         #expect(report.state == .killed)
         #expect(report.reason == "killed by ann")
     }
 
     @Test func `a client that ignores the cancellation is abandoned at KILL`() async throws {
         let http = ScriptedHTTP(status: 200, hangs: .forEver)
-        let world = try RunFixture(http: http)
+        let fixture = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a")) { $0.timeout = .milliseconds(50) }
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .timedOut)
         http.letGo()
-        #expect(world.reports.count == 1)
+        #expect(fixture.reports.count == 1)
     }
 }
 

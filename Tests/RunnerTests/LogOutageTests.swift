@@ -26,32 +26,32 @@ struct LogOutageTests {
     func `output during a store outage is stored once, in order`(
         _ availability: FlakySink.Availability
     ) async throws {
-        let world = try RunFixture(sink: sink)
-        let file = world.folder + "/go"
+        let fixture = try RunFixture(sink: sink)
+        let file = fixture.folder + "/go"
         let order = waiting(for: file, then: "seq 1 2000; sleep 0.3; seq 2001 4000")
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 7
         }
         sink.availability = availability
         try Data().write(to: URL(filePath: file))
-        #expect(try await world.report(of: order).state == .succeeded)
+        #expect(try await fixture.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
-        #expect(await world.manager.hasFailedAppend)
+        #expect(await fixture.manager.hasFailedAppend)
         sink.availability = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
-        #expect(try await world.log(of: order) == expected)
+        #expect(try await fixture.log(of: order) == expected)
     }
 
     @Test func `excess output keeps its head and tail, and does not block the run`()
         async throws
     {
         sink.availability = .away
-        let world = try RunFixture(sink: sink)
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("seq 1 700000; echo end") { $0.keep.logBytes = 64 << 20 }
-        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await fixture.run(order).state == .succeeded)
         sink.availability = .well
-        let lines = try await world.log(of: order)
+        let lines = try await fixture.log(of: order)
         #expect(lines.prefix(3) == ["out 1", "out 2", "out 3"])
         #expect(lines.suffix(2) == ["out 700000", "out end"])
         let notes = lines.filter { $0.hasPrefix("note ") }
@@ -66,17 +66,17 @@ struct LogOutageTests {
         async throws
     {
         sink.availability = .unclosing
-        let world = try RunFixture(sink: sink)
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
-        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await fixture.run(order).state == .succeeded)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        #expect(await world.manager.isWriting)
-        #expect(world.journal == [order.grant.run.text])
+        #expect(await fixture.manager.isWriting)
+        #expect(fixture.journal == [order.grant.run.text])
         sink.availability = .well
-        #expect(try await world.log(of: order) == ["out a"])
-        try await requireEventually { world.journal.isEmpty }
+        #expect(try await fixture.log(of: order) == ["out a"])
+        try await requireEventually { fixture.journal.isEmpty }
     }
 
     @Test func `a log that a runner reported and did not close is closed by the next`()

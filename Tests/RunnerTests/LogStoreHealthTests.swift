@@ -20,11 +20,11 @@ import Vocabulary
         error: LogError?,
         isFault: Bool
     ) throws {
-        let world = try RunFixture(sink: FlakySink())
-        try FileStore.makeFolder(RunnerFile.folder(in: world.folder))
+        let fixture = try RunFixture(sink: FlakySink())
+        try FileStore.makeFolder(RunnerFile.folder(in: fixture.folder))
         let log = DaemonLog(name: "test", minimumLevel: .error)
-        var health = LogStoreHealth(dataFolder: world.folder, log: log)
-        var isReported: Bool { FileStore.exists(RunnerFile.logFailure.path(in: world.folder)) }
+        var health = LogStoreHealth(dataFolder: fixture.folder, log: log)
+        var isReported: Bool { FileStore.exists(RunnerFile.logFailure.path(in: fixture.folder)) }
         let start = SystemClock.monotonic
         var now = start
         var append = health.begin(.storeCall("append"), at: now)

@@ -20,13 +20,13 @@ import Vocabulary
         succeeds: Bool
     ) async throws {
         let folder = try TestFolder()
-        let world = try RunFixture(
+        let fixture = try RunFixture(
             host: TaskHost(rules: .fixed(HostRule())),
             folder: folder.path("data")
         )
         var task = ShellTask(command: "#!/nowhere/\(name)\n\(line)")
         task.environment = ["PATH": path]
-        let report = try await world.run(.order(.shell(task)))
+        let report = try await fixture.run(.order(.shell(task)))
         #expect((report.state == .succeeded) == succeeds)
         #expect((report.results["rota_interpreter"] != nil) == succeeds)
         withExtendedLifetime(folder) {}

@@ -113,17 +113,17 @@ import Vocabulary
         let folder = try TestFolder()
         let path = folder.path("")
         let journaledEnds = Mutex<[Int?]>([])
-        let world = try RunFixture(
+        let fixture = try RunFixture(
             folder: path,
             also: { _ in
                 let entries = ifSuccessful { try RunJournal(dataFolder: path).entries }
                 journaledEnds.withLock { $0.append(entries?.compactMap(\.report).count) }
             }
         )
-        await concludeAll(in: world.manager)
+        await concludeAll(in: fixture.manager)
         #expect(journaledEnds.withLock(\.self) == [4, 4, 4, 4])
-        await world.manager.recorded(orders.dropFirst().map(\.grant.run))
-        #expect(world.journal == [orders[0].grant.run.text])
+        await fixture.manager.recorded(orders.dropFirst().map(\.grant.run))
+        #expect(fixture.journal == [orders[0].grant.run.text])
         withExtendedLifetime(folder) {}
     }
 

@@ -219,19 +219,22 @@ private struct Simulation {
     @Test func `ends or is reported in time, and never starts twice`() {
         var outcomes: Set<String> = []
         for seed in 1...300 as ClosedRange<UInt64> {
-            var world = Simulation(seed: seed)
-            world.run(until: .seconds(900))
-            let isReported = world.isStuck || world.isBlocked || world.isUnwatched
-            #expect(world.violations.isEmpty, "seed \(seed)")
-            #expect((world.ending != nil) != isReported, "seed \(seed)")
-            #expect(world.requests < 250, "seed \(seed)")
-            #expect(world.starts <= 1 && world.landsAt == nil, "seed \(seed)")
-            if world.wasGivenBack { outcomes.insert("returned") }
-            if world.isStuck { outcomes.insert("stuck") }
-            if world.wasBlocked { outcomes.insert("blocked") }
-            guard let ending = world.ending else { continue }
-            #expect(world.isGated || world.exitCode != nil, "seed \(seed) leaves work running")
-            #expect(ending != .exit(.code(0)) || world.isLogRead, "seed \(seed)")
+            var simulation = Simulation(seed: seed)
+            simulation.run(until: .seconds(900))
+            let isReported = simulation.isStuck || simulation.isBlocked || simulation.isUnwatched
+            #expect(simulation.violations.isEmpty, "seed \(seed)")
+            #expect((simulation.ending != nil) != isReported, "seed \(seed)")
+            #expect(simulation.requests < 250, "seed \(seed)")
+            #expect(simulation.starts <= 1 && simulation.landsAt == nil, "seed \(seed)")
+            if simulation.wasGivenBack { outcomes.insert("returned") }
+            if simulation.isStuck { outcomes.insert("stuck") }
+            if simulation.wasBlocked { outcomes.insert("blocked") }
+            guard let ending = simulation.ending else { continue }
+            #expect(
+                simulation.isGated || simulation.exitCode != nil,
+                "seed \(seed) leaves work running"
+            )
+            #expect(ending != .exit(.code(0)) || simulation.isLogRead, "seed \(seed)")
             outcomes.insert(String("\(ending)".prefix { $0 != "(" }))
         }
         #expect(

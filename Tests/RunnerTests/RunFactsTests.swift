@@ -14,24 +14,24 @@ struct RunFactsTests {
     @Test func `a task's progress and results are recorded while it runs and at its end`()
         async throws
     {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell(
             "echo ::progress 40 dumping; echo ::set rows=1; sleep 60"
         )
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         let run = order.grant.run
         try await requireEventually {
-            let facts = try? await world.sink.facts(of: run)
+            let facts = try? await fixture.sink.facts(of: run)
             return facts?.progress == .init(percent: 40, text: "dumping")
                 && facts?.results == ["rows": "1"]
         }
-        await world.manager.kill(order.kill(grace: .zero))
-        _ = try await world.report(of: order)
+        await fixture.manager.kill(order.kill(grace: .zero))
+        _ = try await fixture.report(of: order)
         // Which of two pipes is read first is not for the task to say.
         let quick = RunOrder.shell("echo ::progress 7; echo ::progress 100; echo ::set a=b >&2")
-        _ = try await world.run(quick)
-        _ = try await world.log(of: quick)
-        let facts = try await world.sink.facts(of: quick.grant.run)
+        _ = try await fixture.run(quick)
+        _ = try await fixture.log(of: quick)
+        let facts = try await fixture.sink.facts(of: quick.grant.run)
         #expect(facts.progress?.percent == 100)
         #expect(facts.results == ["a": "b"])
     }
@@ -40,14 +40,14 @@ struct RunFactsTests {
         async throws
     {
         let sink = FlakySink()
-        let world = try RunFixture(sink: sink)
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell(
             "i=0; while [ $i -lt 60 ]; do echo ::set n=$i; sleep 0.02; i=$((i + 1)); done"
         )
         let start = ContinuousClock.now
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .succeeded)
-        _ = try await world.log(of: order)
+        _ = try await fixture.log(of: order)
         #expect(try await sink.facts(of: order.grant.run).results == ["n": "59"])
         let notes = sink.noteTries
         // One every 200 ms, besides the first and the last.
@@ -58,10 +58,10 @@ struct RunFactsTests {
     @Test func `a dropped result is named in the log, and no earlier value is passed on`()
         async throws
     {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("echo ::set a=1; printf '::set a=%2000d\\n' 2; echo ::set b=3")
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.results == ["b": "3"] && report.dropped == ["a": .length])
-        #expect("\(try await world.log(of: order))".contains("the result a "))
+        #expect("\(try await fixture.log(of: order))".contains("the result a "))
     }
 }

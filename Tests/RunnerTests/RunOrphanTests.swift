@@ -63,9 +63,9 @@ final class RunOrphanTests: Sendable {
         try note("01OTHERSTART \(ours)", "01OTHERSTART {\(leader):1}")
         try note("01OTHERBOOT {\"boot\":\"no\"}", "01OTHERBOOT {\(leader):\(entry.startTime)}")
         try note("01EMPTY {}", "01TORN \(ours)", "01TORN {\"pid\":1,\"start\":no", "01T")
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 0)
-        try await requireEventually { world.journal.isEmpty }
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 0)
+        try await requireEventually { fixture.journal.isEmpty }
         #expect(ProcessTable.entry(of: child.processID)?.isZombie == false)
         child.endTree(.kill)
         try await reap(child)
@@ -87,8 +87,8 @@ final class RunOrphanTests: Sendable {
             ProcessTable.variable("ROTA_RUN_ID", of: child.processID) == "\(run)"
         }
         try note("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(child.isTreeGone())
         try await reap(child)
     }
@@ -126,10 +126,10 @@ final class RunOrphanTests: Sendable {
             "\(run) {\"boot\":\"\(ProcessTable.bootID)\"}",
             "\(run) {\"pid\":\(leader.processID),\"start\":\(leader.startTime)}"
         )
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(ProcessTable.entry(of: daemon)?.isZombie ?? true)
-        #expect(world.journal.isEmpty)
+        #expect(fixture.journal.isEmpty)
     }
 
     @Test func `one scan of the process marks serves all runs`() throws {
@@ -179,8 +179,8 @@ final class RunOrphanTests: Sendable {
         command.cgroup = try root.makeFolder(named: "01UNNOTED")
         _ = try root.makeFolder(named: "01EMPTY")
         let child = try ChildProcess.spawn(command, on: loop) { _ in }
-        let world = try RunFixture(host: TaskHost(cgroups: root), folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(host: TaskHost(cgroups: root), folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(root.folders.isEmpty)
         #expect(ProcessTable.entry(of: child.processID)?.isZombie ?? true)
         try await reap(child)

@@ -20,32 +20,32 @@ import Vocabulary
     }
 
     /// Starts a statement that never ends, and answers its process.
-    private func begin(_ order: RunOrder, in world: RunFixture) async throws -> Int32 {
-        await world.manager.start(order)
-        try await requireEventually { await world.manager.process(of: order) != nil }
-        let process = await world.manager.process(of: order)
+    private func begin(_ order: RunOrder, in fixture: RunFixture) async throws -> Int32 {
+        await fixture.manager.start(order)
+        try await requireEventually { await fixture.manager.process(of: order) != nil }
+        let process = await fixture.manager.process(of: order)
         return try #require(process)
     }
 
-    private func spare(in world: RunFixture) async throws -> Int32 {
-        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
-        try await requireEventually { world.manager.spareIDs.count == 1 }
-        return try #require(world.manager.spareIDs.first)
+    private func spare(in fixture: RunFixture) async throws -> Int32 {
+        #expect(try await fixture.run(.sql(task("SELECT 1"))).state == .succeeded)
+        try await requireEventually { fixture.manager.spareIDs.count == 1 }
+        return try #require(fixture.manager.spareIDs.first)
     }
 
     @Test func `ends its own run when its driver crashes, and no other`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let other = RunOrder.shell("sleep 60")
-        await world.manager.start(other)
+        await fixture.manager.start(other)
         let order = RunOrder.sql(task(Self.endless))
-        kill(try await begin(order, in: world), SIGKILL)
-        let report = try await world.report(of: order)
+        kill(try await begin(order, in: fixture), SIGKILL)
+        let report = try await fixture.report(of: order)
         #expect(report.state == .failed)
         #expect(report.reason.hasPrefix("the database driver exited unexpectedly (signal 9"))
         #expect(report.reason.contains("It is unknown whether the statement took effect"))
-        #expect(await world.manager.active == [other.grant.run])
-        await world.manager.kill(other.kill())
-        #expect(try await world.report(of: other).state == .killed)
+        #expect(await fixture.manager.active == [other.grant.run])
+        await fixture.manager.kill(other.kill())
+        #expect(try await fixture.report(of: other).state == .killed)
     }
 
     @Test func `has no more memory than the host's rule gives a task`() async throws {
@@ -53,17 +53,17 @@ import Vocabulary
         #expect(try await RunFixture().run(.sql(hungry)).state == .succeeded)
         var rule = HostRule()
         rule.limits.memory = 192 << 20
-        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
-        let report = try await world.run(.sql(hungry))
+        let fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let report = try await fixture.run(.sql(hungry))
         #expect(report.state == .failed && report.reason.contains("memory"), "\(report.reason)")
-        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
+        #expect(try await fixture.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
 
     @Test func `is not started as a user whom the rule does not allow`() async throws {
         var rule = HostRule()
         rule.users = ["backup"]
-        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
-        let reason = try await world.run(.sql(task("SELECT 1"))).reason
+        let fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let reason = try await fixture.run(.sql(task("SELECT 1"))).reason
         #expect(reason.contains("does not allow tasks as the user \(HostUser.own.name)"))
     }
 
@@ -78,19 +78,19 @@ import Vocabulary
     }
 
     @Test func `is pre-started for the same tenant, and serves no other`() async throws {
-        let world = try RunFixture()
-        let spare = try await spare(in: world)
+        let fixture = try RunFixture()
+        let spare = try await spare(in: fixture)
         let foreign = RunOrder.order(.sql(task(Self.endless)), tenant: "bank")
         let own = RunOrder.sql(task(Self.endless))
-        #expect(try await begin(foreign, in: world) != spare)
-        #expect(try await begin(own, in: world) == spare)
+        #expect(try await begin(foreign, in: fixture) != spare)
+        #expect(try await begin(own, in: fixture) == spare)
         for order in [foreign, own] {
-            await world.manager.kill(order.kill())
-            #expect(try await world.report(of: order).state == .killed)
+            await fixture.manager.kill(order.kill())
+            #expect(try await fixture.report(of: order).state == .killed)
         }
-        try await requireEventually { world.manager.spareIDs.count == 2 }
-        let spares = world.manager.spareIDs
-        await world.manager.stopSpares()
+        try await requireEventually { fixture.manager.spareIDs.count == 2 }
+        let spares = fixture.manager.spareIDs
+        await fixture.manager.stopSpares()
         await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
     }
 
@@ -98,16 +98,16 @@ import Vocabulary
         let folder = try TestFolder()
         var host = RunnerHost()
         host.rulePath = try folder.write("", to: "rule")
-        let world = try RunFixture(host: TaskHost(rules: .host(host)))
-        let spare = try await spare(in: world)
+        let fixture = try RunFixture(host: TaskHost(rules: .host(host)))
+        let spare = try await spare(in: fixture)
         try folder.write("limit files 99", to: "rule")
         let order = RunOrder.sql(task(Self.endless))
-        let process = try await begin(order, in: world)
+        let process = try await begin(order, in: fixture)
         let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
         #expect(limits.contains(#/Max open files +99 /#))
         await eventually("the former is gone") { kill(spare, 0) != 0 }
-        await world.manager.kill(order.kill())
-        #expect(try await world.report(of: order).state == .killed)
+        await fixture.manager.kill(order.kill())
+        #expect(try await fixture.report(of: order).state == .killed)
     }
 
     @Test func `that was pre-started is not left behind by a test`() async throws {
@@ -116,21 +116,21 @@ import Vocabulary
     }
 
     @Test func `that was pre-started and has died is replaced`() async throws {
-        let world = try RunFixture()
-        kill(try await spare(in: world), SIGKILL)
-        try await requireEventually { world.manager.spareIDs.isEmpty }
-        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
+        let fixture = try RunFixture()
+        kill(try await spare(in: fixture), SIGKILL)
+        try await requireEventually { fixture.manager.spareIDs.isEmpty }
+        #expect(try await fixture.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
 
     @Test func `handles requests and rows larger than its socket buffer`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var many = task(
             Self.counting + " WHERE i < 900) SELECT length(?), hex(zeroblob(500)) FROM n"
         )
         many.parameters = [String(repeating: "x", count: 1_000_000)]
         let order = RunOrder.sql(many)
-        #expect(try await world.run(order).state == .succeeded)
-        let log = try await world.log(of: order)
+        #expect(try await fixture.run(order).state == .succeeded)
+        let log = try await fixture.log(of: order)
         let row = "out 1000000\t" + String(repeating: "0", count: 1_000)
         #expect(log.count { $0 == row } == 900)
         let others = log.filter { $0 != row }
@@ -139,7 +139,7 @@ import Vocabulary
 
     @Test(arguments: ["{{secret.KEY}}", "{{json.secret.KEY}}"])
     func `leaks no secret that it is given to a log or a message`(form: String) async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var query = task("SELECT ? AS given, 'hunter2' AS other")
         query.parameters = [form]
         var message = MessageTask(channel: "ops", template: .null)
@@ -151,35 +151,35 @@ import Vocabulary
             order.secrets = DecryptedSecrets(["a": #"zebra\crossing"#, "b": "hunter2"])
             return order
         }
-        #expect(try await world.run(orders[0]).state == .succeeded)
-        #expect(try await world.log(of: orders[0]).contains("out ***\t***"))
-        let report = try await world.run(orders[1])
+        #expect(try await fixture.run(orders[0]).state == .succeeded)
+        #expect(try await fixture.log(of: orders[0]).contains("out ***\t***"))
+        let report = try await fixture.run(orders[1])
         #expect(report.state == .failed && report.reason.hasPrefix("nothing was sent"))
     }
 
     @Test func `logs no secret that comes back as bytes`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var query = task("SELECT CAST(? AS BLOB) AS given")
         query.parameters = ["{{secret.KEY}}"]
         var order = RunOrder.order(.sql(query)) { $0.secrets = ["KEY": .stored("a")] }
         order.secrets = DecryptedSecrets(["a": "hunter2"])
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order).contains(#"out \x***"#))
+        #expect(try await fixture.run(order).state == .succeeded)
+        #expect(try await fixture.log(of: order).contains(#"out \x***"#))
     }
 
     @Test func `hands a message its rows, and is gone when that run is killed`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         var message = MessageTask(channel: "ops", template: .null)
         message.query = task("SELECT 'Ada' AS name, NULL AS none UNION ALL SELECT '☂', 'a\nb'")
         let order = RunOrder.order(.message(message))
-        let process = try await begin(order, in: world)
-        try await requireEventually { await !world.manager.unansweredRequests.isEmpty }
-        let tables = await world.manager.unansweredRequests.map { request in
+        let process = try await begin(order, in: fixture)
+        try await requireEventually { await !fixture.manager.unansweredRequests.isEmpty }
+        let tables = await fixture.manager.unansweredRequests.map { request in
             if case .messages(let messages) = request { messages.table } else { [[String]]() }
         }
         #expect(tables == [[["name", "none"], ["Ada", ""], ["☂", "a\nb"]]])
-        await world.manager.kill(order.kill())
-        #expect(try await world.report(of: order).state == .killed)
+        await fixture.manager.kill(order.kill())
+        #expect(try await fixture.report(of: order).state == .killed)
         #expect(kill(process, 0) != 0)
     }
 

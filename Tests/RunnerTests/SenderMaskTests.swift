@@ -49,7 +49,7 @@ import Vocabulary
             secrets: SecretResolver(folders: [folder]),
             addresses: try AddressRule("")
         )
-        let world = try RunFixture(host: host)
+        let fixture = try RunFixture(host: host)
         var message = Message(
             key: ["test"],
             tenant: "acme",
@@ -64,8 +64,8 @@ import Vocabulary
             secrets: DecryptedSecrets(secrets)
         )
         let delivery = try #require(MessageDelivery(sent.value))
-        defer { withExtendedLifetime(world) {} }
-        return await world.manager.sender.send(delivery)
+        defer { withExtendedLifetime(fixture) {} }
+        return await fixture.manager.sender.send(delivery)
     }
 
     @Test(arguments: ["alertmanager", "slack"])

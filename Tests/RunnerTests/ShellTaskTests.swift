@@ -23,30 +23,30 @@ struct ShellTaskTests {
     }
 
     @Test func `a program gets its arguments verbatim, without a shell`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let words = ["/usr/bin/printf", "%s\\n", "a b", "$HOME", "`id`", "", "*"]
         let order = RunOrder.order(.shell(ShellTask(program: words)))
-        #expect(try await world.run(order).state == .succeeded)
-        let log = try await world.log(of: order)
+        #expect(try await fixture.run(order).state == .succeeded)
+        let log = try await fixture.log(of: order)
         #expect(log == ["out a b", "out $HOME", "out `id`", "out ", "out *"])
     }
 
     @Test func `exit codes that the job calls success are success`() async throws {
-        let world = try RunFixture()
-        let two = try await world.run(order("exit 2") { $0.successCodes = [0, 2] })
+        let fixture = try RunFixture()
+        let two = try await fixture.run(order("exit 2") { $0.successCodes = [0, 2] })
         #expect(two.state == .succeeded && two.exit == .code(2) && two.reason.isEmpty)
-        let zero = try await world.run(order("exit 0") { $0.successCodes = [2, 3] })
+        let zero = try await fixture.run(order("exit 0") { $0.successCodes = [2, 3] })
         #expect(zero.state == .failed)
         #expect(zero.reason == "exit 0; expected 2, 3")
     }
 
     @Test func `a limit that ended the task is named`() async throws {
-        let world = try RunFixture()
-        let time = try await world.run(
+        let fixture = try RunFixture()
+        let time = try await fixture.run(
             order("while :; do :; done") { $0.limits.cpuTime = .seconds(1) }
         )
         #expect(time.reason == "it used up its limit of 1s of CPU time (signal 24)")
-        let size = try await world.run(
+        let size = try await fixture.run(
             order("f=/tmp/rota-$$; exec 3>$f; rm $f; exec head -c 9000 /dev/zero >&3") {
                 $0.limits.fileSize = 4_096
             }
@@ -55,40 +55,40 @@ struct ShellTaskTests {
     }
 
     @Test func `the task gets its own umask and niceness`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = order("umask; nice") {
             $0.umask = 0o077
             // Only root may go below the niceness that the tests were started with.
             $0.niceness = 19
         }
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order) == ["out 0077", "out 19"])
+        #expect(try await fixture.run(order).state == .succeeded)
+        #expect(try await fixture.log(of: order) == ["out 0077", "out 19"])
     }
 
     @Test(.needsRoot) func `a task runs as its user, with that user's home`() async throws {
         var rule = HostRule()
         rule.users = ["nobody"]
-        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
         let order = order("id -un; echo $USER $LOGNAME $HOME; pwd") { $0.user = "nobody" }
-        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await fixture.run(order).state == .succeeded)
         let home = try #require(try HostUser.named("nobody")?.home)
-        let log = try await world.log(of: order)
+        let log = try await fixture.log(of: order)
         #expect(log == ["out nobody", "out nobody nobody \(home)", "out /"])
     }
 
     @Test func `a task can use its home folder as working directory`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = order("pwd -P") { $0.directory = ShellTask.home }
-        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await fixture.run(order).state == .succeeded)
         let home = URL(filePath: HostUser.own.home).resolvingSymlinksInPath().path
-        #expect(try await world.log(of: order) == ["out \(home)"])
+        #expect(try await fixture.log(of: order) == ["out \(home)"])
     }
 
     @Test func `processes that a task leaves behind are ended, and the run says which`()
         async throws
     {
-        let world = try RunFixture()
-        let report = try await world.run(order("sleep 61 & echo up") { _ in })
+        let fixture = try RunFixture()
+        let report = try await fixture.run(order("sleep 61 & echo up") { _ in })
         #expect(report.state == .succeeded)
         #expect(report.reason == "a process that it left behind was ended: sleep")
     }
@@ -96,37 +96,37 @@ struct ShellTaskTests {
     @Test func `processes that a task may leave behind go on, also while they print`()
         async throws
     {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let file = NSTemporaryDirectory() + "left-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: file) }
         let wait = "while [ -e \(file) ]; do sleep 0.02; done"
         try FileStore.rewrite(file, with: [])
         let command = "(\(wait); echo late; echo on >\(file)) & echo up"
         let order = order(command) { $0.leftovers = .leave }
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .succeeded && report.reason.isEmpty)
         try FileManager.default.removeItem(atPath: file)
         try await requireEventually { FileStore.exists(file) }
-        #expect(try await world.log(of: order) == ["out up"])
+        #expect(try await fixture.log(of: order) == ["out up"])
     }
 
     @Test func `a run can wait for what its command started`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = order("(sleep 3; echo late) & echo up") { $0.leftovers = .wait }
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order) == ["out up", "out late"])
+        #expect(try await fixture.run(order).state == .succeeded)
+        #expect(try await fixture.log(of: order) == ["out up", "out late"])
     }
 
     @Test func `what the host rule forbids fails before anything starts, with its message`()
         async throws
     {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = order("echo started") { $0.user = "daemon" }
-        let report = try await world.run(order)
+        let report = try await fixture.run(order)
         #expect(report.state == .failed && report.exit == nil)
         #expect(report.reason.contains("does not allow tasks as the user daemon"))
-        #expect(try await world.log(of: order) == ["note \(report.reason)"])
-        try await requireEventually { world.journal.isEmpty }
+        #expect(try await fixture.log(of: order) == ["note \(report.reason)"])
+        try await requireEventually { fixture.journal.isEmpty }
         var rule = HostRule()
         rule.users = ["no-such-user-here"]
         let open = try RunFixture(host: TaskHost(rules: .fixed(rule)))
@@ -138,8 +138,8 @@ struct ShellTaskTests {
     func `the refusal of a script mentions its shebang line`(words: String) async throws {
         var rule = HostRule()
         rule.programs = ["/opt/jobs/"]
-        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
-        let refused = try await world.run(order { $0.script = TaskFile(script: "#!\(words)\n") })
+        let fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let refused = try await fixture.run(order { $0.script = TaskFile(script: "#!\(words)\n") })
         let end = """
             /sh: write one of /opt/jobs/ in the script's #! line; if another node allows it: \
             rota job set JOB where.nodes=NODE
@@ -153,13 +153,13 @@ struct ShellTaskTests {
         var host = RunnerHost()
         host.rulePath = path
         try Data("program /bin/\n".utf8).write(to: URL(filePath: path))
-        let world = try RunFixture(host: TaskHost(rules: .host(host)))
-        #expect(try await world.run(.shell("true")).state == .succeeded)
+        let fixture = try RunFixture(host: TaskHost(rules: .host(host)))
+        #expect(try await fixture.run(.shell("true")).state == .succeeded)
         try Data("program /opt/jobs/\n".utf8).write(to: URL(filePath: path))
-        let refused = try await world.run(.shell("true"))
+        let refused = try await fixture.run(.shell("true"))
         #expect(refused.reason.contains("does not allow the program /bin/sh"))
         try FileManager.default.removeItem(atPath: path)
-        let unread = try await world.run(.shell("true"))
+        let unread = try await fixture.run(.shell("true"))
         #expect(unread.state == .returned && unread.reason.contains("there is no such file"))
     }
 
@@ -167,17 +167,17 @@ struct ShellTaskTests {
     func `in a cgroup a run ends with all it started, and leaves no group`() async throws {
         let root = try CgroupRoot(named: "rota-runs-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }
-        let world = try RunFixture(host: TaskHost(cgroups: root))
+        let fixture = try RunFixture(host: TaskHost(cgroups: root))
         let script = "setsid env -i sleep 74 & setsid setsid sleep 75 & echo up; wait"
         let order = RunOrder.shell(script)
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually {
-            (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
+            (try? await fixture.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         let group = try #require(root.folders.first)
         #expect(group.name == order.grant.run.text && group.folder.isPopulated)
-        await world.manager.kill(order.kill())
-        #expect(try await world.report(of: order).state == .killed)
+        await fixture.manager.kill(order.kill())
+        #expect(try await fixture.report(of: order).state == .killed)
         #expect(root.folders.isEmpty)
     }
 }

@@ -89,53 +89,53 @@ import Vocabulary
     }
 
     @Test func `shows its first line while the task goes on`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("echo a; sleep 600")
-        await start(order, in: world.manager)
+        await start(order, in: fixture.manager)
         try await requireEventually {
-            (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
+            (try? await fixture.sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        await world.manager.kill(order.kill(grace: .zero))
-        #expect(try await world.report(of: order).state == .killed)
+        await fixture.manager.kill(order.kill(grace: .zero))
+        #expect(try await fixture.report(of: order).state == .killed)
     }
 
     @Test(arguments: [true, false])
     func `delays its report, except for a new node`(isGreeted: Bool) async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         func begin(_ manager: isolated RunManager) -> RunOrder {
             let order = refuse(1, in: manager)[0]
             if isGreeted { manager.nodeConnected(servingAt: "") }
-            #expect(manager.reported.count == 1 && world.reports.count == (isGreeted ? 1 : 0))
+            #expect(manager.reported.count == 1 && fixture.reports.count == (isGreeted ? 1 : 0))
             return order
         }
-        let order = await begin(world.manager)
-        try await requireEventually { await !world.manager.isWriting }
-        #expect(world.reports.map(\.run) == [order.grant.run])
+        let order = await begin(fixture.manager)
+        try await requireEventually { await !fixture.manager.isWriting }
+        #expect(fixture.reports.map(\.run) == [order.grant.run])
     }
 
     @Test func `gives a shared log store time to reach its disk`() async throws {
-        let world = try RunFixture(sink: FlakySink(isShared: true))
+        let fixture = try RunFixture(sink: FlakySink(isShared: true))
         let earliest = SystemClock.monotonic + .seconds(2)
         func reportDeadline(_ manager: isolated RunManager) -> MonotonicInstant? {
             let run = refuse(1, in: manager)[0].grant.run
             return manager.heldReports[run]?.until
         }
-        let deadline = try #require(await reportDeadline(world.manager))
+        let deadline = try #require(await reportDeadline(fixture.manager))
         #expect(deadline >= earliest)
     }
 
     @Test func `is written at once if the run is alone`() async throws {
         let sink = FlakySink()
-        let world = try RunFixture(sink: sink)
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
-        _ = try await world.run(order)
-        #expect(try await world.log(of: order) == ["out a"] && sink.batchSizes == [])
+        _ = try await fixture.run(order)
+        #expect(try await fixture.log(of: order) == ["out a"] && sink.batchSizes == [])
     }
 
     @Test func `shares its commit with runs that end at the same time`() async throws {
         let sink = FlakySink()
-        let world = try RunFixture(sink: sink)
-        for order in await refuse(300, in: world.manager) { _ = try await world.log(of: order) }
+        let fixture = try RunFixture(sink: sink)
+        for order in await refuse(300, in: fixture.manager) { _ = try await fixture.log(of: order) }
         #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
     }
 
@@ -143,12 +143,12 @@ import Vocabulary
     func `is stored once when the sink recovers`(availability: FlakySink.Availability) async throws
     {
         let sink = FlakySink(availability)
-        let world = try RunFixture(sink: sink)
-        let order = await refuse(1, in: world.manager)[0]
-        _ = try await world.report(of: order)
-        #expect(await world.manager.isSinkDegraded)
+        let fixture = try RunFixture(sink: sink)
+        let order = await refuse(1, in: fixture.manager)[0]
+        _ = try await fixture.report(of: order)
+        #expect(await fixture.manager.isSinkDegraded)
         sink.availability = .well
-        #expect(try await world.log(of: order).count == 1)
-        try await requireEventually { world.journal.isEmpty }
+        #expect(try await fixture.log(of: order).count == 1)
+        try await requireEventually { fixture.journal.isEmpty }
     }
 }

@@ -11,11 +11,11 @@ import Vocabulary
     @Test func `is not counted as slow for the time that its runner has stalled`() async throws {
         let server = try SilentServer()
         defer { server.stop() }
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.order(.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/")))
         let afterStall: [RunID] = await withCheckedContinuation { continuation in
-            world.loop.call {
-                world.manager.assumeIsolated { manager in
+            fixture.loop.call {
+                fixture.manager.assumeIsolated { manager in
                     manager.start(order)
                     manager.schedule { manager in
                         let end = SystemClock.monotonic + .milliseconds(300)
@@ -27,7 +27,7 @@ import Vocabulary
             }
         }
         #expect(afterStall.isEmpty)
-        try await requireEventually { await world.manager.slowCalls == [order.grant.run] }
-        await world.manager.stopAll(grace: .zero)
+        try await requireEventually { await fixture.manager.slowCalls == [order.grant.run] }
+        await fixture.manager.stopAll(grace: .zero)
     }
 }

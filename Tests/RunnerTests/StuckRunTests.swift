@@ -15,7 +15,7 @@ import Vocabulary
 @Suite(.reapsLeftovers, .tags(.integration), .serialized)
 struct StuckRunTests {
     @Test func `children that survive the kill of their parent`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         // Grandchildren, some in their own groups and sessions, all of which ignore TERM.
         let order = RunOrder.shell(
             """
@@ -24,32 +24,32 @@ struct StuckRunTests {
             (sleep 83; :) & echo up; wait; wait
             """
         )
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually { processes(of: order).count >= 8 }
-        await world.manager.kill(order.kill())
-        #expect(try await world.report(of: order).state == .killed)
+        await fixture.manager.kill(order.kill())
+        #expect(try await fixture.report(of: order).state == .killed)
         #expect(processes(of: order).isEmpty)
     }
 
     @Test func `a run that stays busy after its process was killed from outside`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("sleep 84 & echo $$; wait")
-        await world.manager.start(order)
-        let leader = try await firstNumber(order, world)
+        await fixture.manager.start(order)
+        let leader = try await firstNumber(order, fixture)
         kill(leader, SIGKILL)
-        let report = try await world.report(of: order)
+        let report = try await fixture.report(of: order)
         #expect(report.state == .failed && report.exit == .signal(9))
         #expect(report.reason.contains("which Rota did not send"))
         #expect(processes(of: order).isEmpty)
     }
 
     @Test func `a run whose process was reaped by another waiter`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("echo $$; exec sleep 84")
-        await world.manager.start(order)
-        let leader = try await firstNumber(order, world)
+        await fixture.manager.start(order)
+        let leader = try await firstNumber(order, fixture)
         let (isHeld, gate) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
-        world.loop.call {
+        fixture.loop.call {
             isHeld.signal()
             gate.wait()
         }
@@ -59,7 +59,7 @@ struct StuckRunTests {
         let reaped = unsafe waitpid(leader, &status, 0)
         gate.signal()
         #expect(reaped == leader)
-        let report = try await world.report(of: order)
+        let report = try await fixture.report(of: order)
         #expect(report.state == .failed && report.exit == nil)
         #expect(
             report.reason.hasPrefix("it exited with an unknown status: cannot get the exit status")
@@ -67,22 +67,22 @@ struct StuckRunTests {
     }
 
     @Test func `a stopped process that does not react to a kill`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("echo $$; kill -STOP $$; sleep 85") {
             $0.killGrace = .seconds(60)
         }
-        await world.manager.start(order)
-        _ = try await firstNumber(order, world)
-        await world.manager.kill(order.kill())
-        let report = try await world.report(of: order)
+        await fixture.manager.start(order)
+        _ = try await firstNumber(order, fixture)
+        await fixture.manager.kill(order.kill())
+        let report = try await fixture.report(of: order)
         #expect(report.state == .killed && report.exit == .signal(15))
     }
 
     @Test func `a process outside the run that holds its output open`() async throws {
-        let world = try RunFixture()
+        let fixture = try RunFixture()
         let order = RunOrder.shell("echo $$; exec sleep 86")
-        await world.manager.start(order)
-        let leader = try await firstNumber(order, world)
+        await fixture.manager.start(order)
+        let leader = try await firstNumber(order, fixture)
         let loop = EventLoop(name: "outside")
         defer { loop.stop() }
         let script = "exec 3>/proc/\(leader)/fd/1; exec sleep 87"
@@ -95,9 +95,9 @@ struct StuckRunTests {
             return (try? FileManager.default.destinationOfSymbolicLink(atPath: link))?
                 .hasPrefix("pipe:") == true
         }
-        await world.manager.kill(order.kill())
-        #expect(try await world.report(of: order).state == .killed)
-        let log = try await world.log(of: order)
+        await fixture.manager.kill(order.kill())
+        #expect(try await fixture.report(of: order).state == .killed)
+        let log = try await fixture.log(of: order)
         #expect(
             log.last?.hasPrefix("note a process outside the run still holds the output open")
                 == true
@@ -109,23 +109,23 @@ struct StuckRunTests {
     }
 
     @Test func `a run that is finishing for hours while its log is being written`() async throws {
-        let world = try RunFixture(sink: SilentSink())
+        let fixture = try RunFixture(sink: SilentSink())
         let order = RunOrder.shell("echo a; exit 3")
-        #expect(try await world.run(order).exit == .code(3))
-        #expect(await world.manager.active.isEmpty)
+        #expect(try await fixture.run(order).exit == .code(3))
+        #expect(await fixture.manager.active.isEmpty)
     }
 
     @Test func `a task that starts processes faster than they are killed`() async throws {
         await #expect(processExitsWith: .success) {
             try ChildReaper.adoptOrphans()
-            let world = try RunFixture()
+            let fixture = try RunFixture()
             let order = RunOrder.shell(
                 "trap '' TERM; echo $$; while :; do setsid sleep 88 & sleep 0.02; done"
             )
-            await world.manager.start(order)
+            await fixture.manager.start(order)
             try await requireEventually { StuckRunTests().processes(of: order).count >= 10 }
-            await world.manager.kill(order.kill())
-            let report = try await world.report(of: order)
+            await fixture.manager.kill(order.kill())
+            let report = try await fixture.report(of: order)
             try #require(report.state == .killed && report.exit == .signal(9))
             try #require(StuckRunTests().processes(of: order).isEmpty)
         }
@@ -161,7 +161,7 @@ struct StuckRunTests {
         // In a process of its own, which may take in orphans without disturbing other tests.
         await #expect(processExitsWith: .success) {
             try ChildReaper.adoptOrphans()
-            let world = try RunFixture()
+            let fixture = try RunFixture()
             let order = RunOrder.shell(
                 """
                 trap '' TERM
@@ -174,11 +174,11 @@ struct StuckRunTests {
                 while :; do sleep 0.02; done
                 """
             )
-            await world.manager.start(order)
-            let daemon = try await StuckRunTests().firstNumber(order, world)
+            await fixture.manager.start(order)
+            let daemon = try await StuckRunTests().firstNumber(order, fixture)
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
-            await world.manager.kill(order.kill(grace: .seconds(1)))
-            let report = try await world.report(of: order)
+            await fixture.manager.kill(order.kill(grace: .seconds(1)))
+            let report = try await fixture.report(of: order)
             try #require(ProcessTable.entry(of: daemon) == nil)
             try #require(report.state == .killed)
             try #require(report.reason.contains("was sent KILL"))
@@ -189,10 +189,10 @@ struct StuckRunTests {
     private func hold(_ semaphore: DispatchSemaphore) { semaphore.wait() }
 
     /// The first line that the task prints, a process id.
-    func firstNumber(_ order: RunOrder, _ world: RunFixture) async throws -> Int32 {
+    func firstNumber(_ order: RunOrder, _ fixture: RunFixture) async throws -> Int32 {
         var number: Int32?
         try await requireEventually {
-            let page = try? await world.sink.read(order.grant.run, from: 0, limit: 100)
+            let page = try? await fixture.sink.read(order.grant.run, from: 0, limit: 100)
             let text = page?.lines.first?.line.text
             number = text.flatMap { Int32(String(decoding: $0, as: UTF8.self)) }
             return number != nil

@@ -22,7 +22,7 @@ import Vocabulary
         fixture.pass(seconds: 5)
         var run = fixture.run(.skipped)
         if isMarked { (run.node, run.session) = (NodeName(""), .unowned) }
-        fixture.tell(.ended(RunEnd(run, .finished(.skipped), job: NotifierFixture.job)))
+        fixture.postFact(.ended(RunEnd(run, .finished(.skipped), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
         #expect(endings == [isMarked ? .ended : .recovered])
     }
@@ -30,12 +30,12 @@ import Vocabulary
     @Test(arguments: [-86_400, 0])
     func `by a backfill needs the failed time or a later one`(offset: Int) {
         var run = fixture.run(.failed)
-        fixture.tell(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
+        fixture.postFact(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
         let time = run.key.scheduledTime + .seconds(offset)
         run = fixture.run(.succeeded)
         (run.key, run.cause) = (RunKey(job: run.key.job, scheduledTime: time), .backfill(by: "ann"))
-        fixture.tell(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
+        fixture.postFact(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
         #expect(endings == (offset == 0 ? [.recovered] : []))
     }
@@ -52,7 +52,7 @@ import Vocabulary
         fixture.snapshot = { _ in ScanSnapshot() }
         // The scan may see that the start is gone before its event is read.
         fixture.pass(seconds: 2)
-        if hasStarted { fixture.tell(.started(fixture.run(.open))) }
+        if hasStarted { fixture.postFact(.started(fixture.run(.open))) }
         fixture.pass(seconds: 6)
         #expect(endings == [hasStarted ? .recovered : .ended])
     }
@@ -75,7 +75,7 @@ import Vocabulary
         for _ in 1...2 {
             fixture.skip(reason)
             fixture.pass(seconds: 10)
-            fixture.tell(.started(fixture.run(.open)))
+            fixture.postFact(.started(fixture.run(.open)))
             fixture.pass(seconds: 10)
         }
         #expect(fixture.incidents.map(\.isUnstable) == (reason == .store ? [] : [true]))
@@ -84,7 +84,7 @@ import Vocabulary
     @Test func `does not wait for the time at which a wrong clock saw the failure`() {
         var run = fixture.run(.failed)
         run.finishedAt = fixture.now.advanced(by: .seconds(86_400))
-        fixture.tell(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
+        fixture.postFact(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
         fixture.end(.succeeded)
         fixture.pass(seconds: 5)

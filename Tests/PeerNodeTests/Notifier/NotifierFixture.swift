@@ -124,16 +124,16 @@ final class NotifierFixture {
     }
 
     func end(_ state: RunState, of name: String = "etl", job: JobSpec = NotifierFixture.job) {
-        tell(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
+        postFact(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
     }
 
     func skip(_ reason: SkipReason, of name: String = "etl") {
         let run = run(.open, of: name)
         let range = SkipRange(from: now, through: now, count: 1, reason: reason)
-        tell(.skipped(.init(range, of: run.name, uid: run.key.job, job: Self.job, at: now)))
+        postFact(.skipped(.init(range, of: run.name, uid: run.key.job, job: Self.job, at: now)))
     }
 
-    func tell(_ fact: RunFact) {
+    func postFact(_ fact: RunFact) {
         let position = EventPosition(epoch: 1, commit: Int64(batches.count + 1))
         batches.append(RoundInput.Batch([fact], position: position, at: now))
         for node in machines.keys.sorted() { handle(.signalled, on: node) }

@@ -400,7 +400,7 @@ import Vocabulary
         case .recovered:
             fixture.members[0].tags = spec.selector.tags
             causes = []
-            fixture.tell(.started(fixture.run(.open)))
+            fixture.postFact(.started(fixture.run(.open)))
         }
         fixture.pass(seconds: 6)
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.noNode, .noNode])
@@ -473,7 +473,7 @@ import Vocabulary
                     == (policy == nil ? [.approval] : [.approval, .tooLong])
             )
             run.state = .succeeded
-            fixture.tell(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
+            fixture.postFact(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
             fixture.pass(seconds: 2)
             #expect(fixture.incidents.isEmpty)
         }
@@ -539,7 +539,7 @@ import Vocabulary
             snapshot.runs = []
             run.state = state
             run.finishedAt = fixture.now
-            fixture.tell(.ended(RunEnd(run, .finished(state), job: NotifierFixture.job)))
+            fixture.postFact(.ended(RunEnd(run, .finished(state), job: NotifierFixture.job)))
             fixture.pass(seconds: 10)
         }
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["TOO ", "RECO", "UNST", "CLOS"])

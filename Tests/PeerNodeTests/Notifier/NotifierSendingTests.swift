@@ -130,7 +130,7 @@ import Vocabulary
         fixture.pass(seconds: 3)
         var run = fixture.run(.failed)
         run.finishedAt = NotifierFixture.beginning
-        fixture.tell(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
+        fixture.postFact(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
         fixture.pass(seconds: 1)
         fixture.end(.succeeded)
         fixture.pass(seconds: 1)
@@ -159,7 +159,7 @@ import Vocabulary
         step.state = .skipped
         let run = fixture.run(.open, of: "pay")
         let range = SkipRange(from: fixture.now, through: fixture.now, count: 1, reason: .after)
-        fixture.tell(
+        fixture.postFact(
             .skipped(
                 .init(range, of: run.name, uid: run.key.job, job: job, step: step, at: fixture.now)
             )
@@ -330,7 +330,7 @@ import Vocabulary
         fixture.pass(seconds: 1)
         for name in names { fixture.skip(.misfire, of: name) }
         fixture.pass(seconds: 30)
-        for name in names { fixture.tell(.started(fixture.run(.open, of: name))) }
+        for name in names { fixture.postFact(.started(fixture.run(.open, of: name))) }
         fixture.pass(seconds: 30)
         let last = try #require(fixture.arrived.last?.message.document)
         #expect(!(last.title + last.text).lowercased().contains("recovered"))
@@ -512,7 +512,7 @@ import Vocabulary
             fixture.isStoreAway = false
             fixture.skip(.misfire)
             fixture.pass(seconds: 4)
-            fixture.tell(.started(fixture.run(.open)))
+            fixture.postFact(.started(fixture.run(.open)))
             fixture.pass(seconds: 200)
         }
         #expect(fixture.incidents.isEmpty)
@@ -573,7 +573,7 @@ import Vocabulary
             count: 1,
             reason: .misfire
         )
-        fixture.tell(
+        fixture.postFact(
             .skipped(
                 .init(
                     range,
@@ -585,7 +585,7 @@ import Vocabulary
             )
         )
         fixture.pass(seconds: 4)
-        fixture.tell(.started(fixture.run(.open)))
+        fixture.postFact(.started(fixture.run(.open)))
         fixture.pass(seconds: 120)
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.storeTrouble, .storeTrouble])
     }

@@ -125,8 +125,8 @@ import Vocabulary
         .sql(SQLTask(connection: "none", statement: "SELECT 1")),
     ])
     func `starts nothing of a tenant that it does not serve`(task: TaskSpec) async throws {
-        let world = try RunFixture(host: try host("serve shop\nserve shop/eu"))
-        let report = try await world.run(.order(task, tenant: "bank"))
+        let fixture = try RunFixture(host: try host("serve shop\nserve shop/eu"))
+        let report = try await fixture.run(.order(task, tenant: "bank"))
         #expect(report.state == .failed)
         #expect(
             report.reason == """
@@ -135,7 +135,7 @@ import Vocabulary
                 """
         )
         let served = RunOrder.order(.shell(ShellTask(command: "true")), tenant: "shop/eu")
-        #expect(try await world.run(served).state == .succeeded)
+        #expect(try await fixture.run(served).state == .succeeded)
     }
 
     @Test(arguments: [
