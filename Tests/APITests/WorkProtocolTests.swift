@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 import Workers
 
-/// Nodes read and answer workers by hand; the payloads have to say the same.
+/// Nodes parse and encode worker messages without these payload types, so both must agree.
 @Suite struct `The description of the worker protocol` {
     private let start = MonotonicInstant(sinceBoot: .zero)
 
@@ -59,7 +59,7 @@ import Workers
         #expect(view.instructions["ended"]?.isResultAccepted == true)
     }
 
-    @Test func `has every field that a node tells of a worker`() throws {
+    @Test func `has every field that a node reports about a worker`() throws {
         var machine = OfferMachine()
         machine.open(try poll(), as: 1, at: start)
         let told = try #require(machine.view(of: "acme", at: start, .epoch).first)

@@ -8,7 +8,7 @@ internal import PeerNode
 internal import Verdicts
 internal import Vocabulary
 
-/// A healthy cluster with more work than room, in which every wait is compared with the facts.
+/// A healthy cluster with more work than capacity, in which every diagnosis is checked.
 ///
 /// - D1: The store has just refused a start, and the diagnosis names a refusal that is true.
 /// - D2: A start that waits has a diagnosis, and that is true.
@@ -70,9 +70,9 @@ package struct DiagnosisScenario {
 
     private func makeJobs() -> [String] {
         func spec(_ seconds: Int64, _ change: (inout JobSpec) -> Void = { _ in }) -> JobSpec {
-            var habits = TaskHabits()
-            (habits.shortest, habits.longest) = (.seconds(seconds), .seconds(seconds * 2))
-            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            var behaviour = TaskBehaviour()
+            (behaviour.shortest, behaviour.longest) = (.seconds(seconds), .seconds(seconds * 2))
+            var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
             spec.overlap = .allow(limit: nil)
             change(&spec)
             return spec
@@ -121,8 +121,8 @@ package struct DiagnosisScenario {
                 at: world.storeClock
             )
         }
-        // Following each of them until a node hears of it would take minutes.
-        world.startWaits.heard(of: world.store.model.waiting)
+        // Tracking each of them until a node learns of it would take minutes.
+        world.startWaits.noteReceived(of: world.store.model.waiting)
         world.master?.pendingStart("doomed")
     }
 
@@ -135,7 +135,7 @@ package struct DiagnosisScenario {
             mistake == .oldestStartsOnly
             ? Set(world.store.model.waiting.prefix(1_000).map(\.id)) : nil
         var found: [PendingStartID: Diagnosis] = [:]
-        for waits in world.waits(of: keys).map(spoiled) {
+        for waits in world.waits(of: keys).map(withInjectedBug) {
             for start in waits.store.starts where read?.contains(start.pendingStart.id) != false {
                 found[start.pendingStart.id] = waits.diagnosis(of: .start(start.pendingStart))
             }
@@ -143,7 +143,7 @@ package struct DiagnosisScenario {
         return found
     }
 
-    private func spoiled(_ waits: JobWaits) -> JobWaits {
+    private func withInjectedBug(_ waits: JobWaits) -> JobWaits {
         var (store, members) = (waits.store, waits.nodes.members)
         if mistake == .slotsIgnored {
             members = members.map { member in modified(member) { $0.load = MemberLoad() } }

@@ -1,9 +1,9 @@
-// How many seeds it takes to find each mistake that was made on purpose.
+// Counts the seeds that are needed to detect each injected bug.
 
 /// Runs mutants until a check notices them.
 package enum MutationGate {
     /// Where a mutant was found.
-    package struct Find: Sendable {
+    package struct Detection: Sendable {
         package let seed: UInt64
         package let violation: Violation
     }
@@ -11,7 +11,7 @@ package enum MutationGate {
     /// How many seeds a mutant may take; more would mean that the checks are too weak.
     package static func bound(of mutant: Mutant) -> UInt64 { 60 }
 
-    /// The troubles without which a mistake cannot show; each seed draws others besides.
+    /// The faults that a mutant needs in order to show; each seed draws others too.
     package static func needed(for mutant: Mutant) -> [Trouble] {
         switch mutant {
         case .cursorNotCompared: [.pause, .cutPeers, .members]
@@ -66,13 +66,13 @@ package enum MutationGate {
         _ mutant: Mutant,
         limit: UInt64? = nil,
         tryingFirst first: UInt64 = 1
-    ) -> Find? {
+    ) -> Detection? {
         let seeds = 1...(limit ?? bound(of: mutant))
         for seed in seeds.filter({ $0 == first }) + seeds.filter({ $0 != first }) {
             let hasAlerts = needed(for: mutant).contains(.alerts)
             let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
                 .troubles
-                // Most other troubles would excuse the overlap.
+                // Most other faults would excuse the overlap.
                 .filter { _ in mutant != .outageEndsNone && !needed(for: mutant).contains(.outages)
                 }
             let troubles = Trouble.allCases.filter {
@@ -86,7 +86,7 @@ package enum MutationGate {
                 until: outcome.milliseconds
             )
             guard sound.violations.isEmpty else { continue }
-            return Find(seed: seed, violation: violation)
+            return Detection(seed: seed, violation: violation)
         }
         return nil
     }

@@ -1,4 +1,5 @@
-// Somebody with a master: makes jobs, edits, pauses and deletes them, starts and kills runs.
+// A master with a simulated user, who creates, edits, pauses and deletes jobs, and starts and kills
+// runs.
 
 internal import StoreFixtures
 internal import LockLease
@@ -6,7 +7,7 @@ internal import Manifests
 internal import Membership
 internal import Vocabulary
 
-/// One master, which stamps edits as the product's do: by what most clocks say.
+/// One master, which timestamps edits as the product does: by the majority of clocks.
 final class SimulatedMaster {
     unowned let world: World
     var clock = NodeClock(bootBase: 0)
@@ -155,7 +156,7 @@ final class SimulatedMaster {
                 for record in batch.records {
                     world.inspector.acknowledged(record.uid, record.revision, at: world.now)
                 }
-                world.say("edit of \(edits[0].key.name): \(batch.position.revision)")
+                world.logLine("edit of \(edits[0].key.name): \(batch.position.revision)")
                 for node in world.nodes where node.isUp {
                     world.carry(from: -1, to: node, "batch") { [unowned node] in
                         node.receive(batch)

@@ -1,4 +1,4 @@
-// A node's copy of the list, and what it hears of the store.
+// A node's replica of the job list, and its updates from the store.
 
 internal import JobList
 internal import LockLease
@@ -8,7 +8,7 @@ internal import Scheduler
 internal import Vocabulary
 
 extension SimulatedNode {
-    /// Takes over a batch that somebody passed on, if it follows what is here.
+    /// Applies a batch from a peer, if it continues this replica.
     func receive(_ batch: ChangeBatch) {
         guard batch.position.revision > disk.position.revision else { return }
         guard batch.previous == disk.position else { return catchUp() }
@@ -23,12 +23,12 @@ extension SimulatedNode {
 
     /// Hands records to the scheduler, as `JobListFollower` does.
     private func feed(_ records: [ObjectRecord]) {
-        let (entries, removed) = know(records)
-        // The scheduler hears of it a moment after the copy has it.
+        let (entries, removed) = noteRecords(records)
+        // The scheduler learns of it a moment after the replica has it.
         world.after(1, on: self, "list") { [unowned self] in
-            hearCalendars(among: records)
-            if !removed.isEmpty { hear(.removed(removed)) }
-            if !entries.isEmpty { hear(.put(entries)) }
+            receiveCalendars(among: records)
+            if !removed.isEmpty { handleEvent(.removed(removed)) }
+            if !entries.isEmpty { handleEvent(.put(entries)) }
         }
     }
 
@@ -37,14 +37,14 @@ extension SimulatedNode {
     func loadAll() {
         known = [:]
         let records = disk.records.values.sorted { $0.key < $1.key }
-        let (entries, _) = know(records)
+        let (entries, _) = noteRecords(records)
         world.after(1, on: self, "list") { [unowned self] in
-            hearCalendars(among: records)
-            hear(.load(JobPage(whole: entries)))
+            receiveCalendars(among: records)
+            handleEvent(.load(JobPage(whole: entries)))
         }
     }
 
-    private func hearCalendars(among records: [ObjectRecord]) {
+    private func receiveCalendars(among records: [ObjectRecord]) {
         for record in records where record.key.kind == .calendar {
             guard let calendar = try? CalendarDocument.decode(record) else { continue }
             let entry = CalendarEntry(
@@ -53,12 +53,12 @@ extension SimulatedNode {
                 digest: record.digest,
                 calendar: calendar
             )
-            hear(.calendars([entry]))
+            handleEvent(.calendars([entry]))
         }
     }
 
     /// Notes what each record says; answers the jobs that are there and those that are not.
-    private func know(_ records: [ObjectRecord]) -> (entries: [JobEntry], removed: [UID]) {
+    private func noteRecords(_ records: [ObjectRecord]) -> (entries: [JobEntry], removed: [UID]) {
         var entries: [JobEntry] = []
         var removed: [UID] = []
         for record in records where record.key.kind == .job {
@@ -175,20 +175,20 @@ extension SimulatedNode {
         }
     }
 
-    /// Looks at the store's counters: at the start, and whenever it could not be asked.
+    /// Reads the store's counters: at startup, and whenever the store could not be reached.
     func look() {
         ask(.head) { [unowned self] reply in
             guard case .pulse(let pulse) = reply else {
                 return world.after(1_000, on: self, "look") { [unowned self] in look() }
             }
-            heed(pulse)
+            handlePulse(pulse)
         }
     }
 
     /// Something has moved: edits, pending starts, kills.
-    func heed(_ pulse: StorePulse) {
+    func handlePulse(_ pulse: StorePulse) {
         if pulse.head != disk.position {
-            // Three members look at once, the others give gossip a second.
+            // Three members read at once, and the others give gossip a second.
             let isTailer = index < 3
             world.after(isTailer ? 1 : 1_000, on: self, "tail") { [unowned self] in
                 if disk.position != pulse.head { catchUp() }
@@ -211,7 +211,7 @@ extension SimulatedNode {
                     watchStarts(.fetched(outlook))
                 }
             case .publish(let pendingStarts, let waiting):
-                world.startWaits.heard(of: pendingStarts)
+                world.startWaits.noteReceived(of: pendingStarts)
                 waitingStarts = waiting
                 handle(.pendingStarts(pendingStarts, waiting: waiting))
             case .wake(let alarm): wakeStartWatch(at: alarm)

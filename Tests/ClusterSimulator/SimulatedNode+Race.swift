@@ -1,4 +1,4 @@
-// The race's core at work: what `Dispatcher` does around `DispatchMachine`.
+// The simulated counterpart of `Dispatcher`, which drives `DispatchMachine`.
 
 internal import JobList
 internal import LockLease
@@ -9,7 +9,7 @@ internal import Scheduler
 internal import Vocabulary
 
 extension SimulatedNode {
-    func hear(_ event: SchedulerEvent) {
+    func handleEvent(_ event: SchedulerEvent) {
         handle(.scheduler(event))
     }
 
@@ -32,9 +32,9 @@ extension SimulatedNode {
             case .finish(let run): finish(run)
             case .readCursors(let uids): readCursors(uids)
             case .readLastNodes(let uids): readLastNodes(uids)
-            case .settle(let notes): tell(.settled(notes))
-            case .pass(let notes): tell(.passed(notes, by: name))
-            case .placement(let lastNodes): tell(.ran(lastNodes))
+            case .settle(let notes): broadcastEvent(.settled(notes))
+            case .pass(let notes): broadcastEvent(.passed(notes, by: name))
+            case .placement(let lastNodes): broadcastEvent(.ran(lastNodes))
             case .wake(let instant): wake(at: instant)
             case .refresh: catchUp()
             case .timers(let action): perform(action)
@@ -48,8 +48,8 @@ extension SimulatedNode {
         return found
     }
 
-    /// The product looks at the wall clock once a second, in case it was set; here a clock that is
-    /// set tells its node.
+    /// The product reads the wall clock once a second to detect a jump; here a clock that is set
+    /// notifies its node.
     private func wake(at instant: Instant) {
         let reading = world.time(of: instant)
         let due = clock.time(ofWall: reading, from: world.now)
@@ -58,7 +58,7 @@ extension SimulatedNode {
         world.after(due - world.now, on: self, "wake") { [unowned self] in
             guard wakeAt == due else { return }
             wakeAt = nil
-            hear(.deadlineReached)
+            handleEvent(.deadlineReached)
         }
     }
 
@@ -67,10 +67,10 @@ extension SimulatedNode {
         guard isUp else { return }
         wakeAt = nil
         world.after(world.draw(1...1_000), on: self, "clock") { [unowned self] in
-            hear(.deadlineReached)
+            handleEvent(.deadlineReached)
         }
         world.announceMembers()
-        // Clocks are measured with every packet, whoever is known to be alive.
+        // Clocks are measured with every packet, regardless of which members are known to be alive.
         for other in world.nodes where other.isUp {
             world.after(world.draw(500...3_000), on: other, "offset") { [unowned other] in
                 other.lookAtClock()
@@ -93,7 +93,9 @@ extension SimulatedNode {
         isClockOff = clockWatch.isExcluded
         if isNews || clockWatch.isSplit != wasSplit { enter() }
         guard isNews else { return }
-        world.say("\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")")
+        world.logLine(
+            "\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")"
+        )
         world.announceMembers()
     }
 
@@ -115,8 +117,8 @@ extension SimulatedNode {
         enter()
     }
 
-    /// Lets the scheduler know who takes part: of itself a node knows more than it was told, and
-    /// where most clocks differ, all are in doubt.
+    /// Passes the competing nodes to the scheduler: a node knows its own state better than gossip
+    /// does, and if most clocks differ, none is trusted.
     private func enter() {
         let candidates = members.map { member in
             var candidate = member
@@ -124,23 +126,23 @@ extension SimulatedNode {
             if clockWatch.isSplit { candidate.isClockSkewed = true }
             return candidate
         }
-        hear(.members(candidates))
+        handleEvent(.members(candidates))
     }
 
-    private func tell(_ event: SchedulerEvent) {
+    private func broadcastEvent(_ event: SchedulerEvent) {
         for other in world.nodes where other !== self && other.isUp {
             world.carry(from: index, to: other, "note") { [unowned other] in
-                other.hear(event)
+                other.handleEvent(event)
             }
         }
     }
 
-    /// Looks up where jobs last ran that stay where they were.
+    /// Looks up where sticky jobs last ran.
     private func readLastNodes(_ uids: [UID]) {
         for uid in uids {
             ask(.lastRun(uid)) { [unowned self] reply in
                 guard case .runs(let runs) = reply, let last = runs.first else { return }
-                hear(.ran([LastNode(job: uid, node: last.node, fence: last.fence)]))
+                handleEvent(.ran([LastNode(job: uid, node: last.node, fence: last.fence)]))
             }
         }
     }
@@ -148,9 +150,9 @@ extension SimulatedNode {
     private func readCursors(_ uids: [UID]) {
         ask(.cursors(uids)) { [unowned self] reply in
             if case .cursors(let cursors) = reply {
-                hear(.cursors(cursors))
+                handleEvent(.cursors(cursors))
             } else {
-                hear(.cursorsUnavailable(uids))
+                handleEvent(.cursorsUnavailable(uids))
             }
         }
     }
@@ -178,7 +180,7 @@ extension SimulatedNode {
         let send = { [unowned self, wire] in
             ask(.claim(session, wire, items)) { [unowned self] reply in conclude(id, reply) }
         }
-        // A node that stands still here may send its claim after its session has ended.
+        // A node that is paused here may send its claim after its session has ended.
         guard !reach(.beforeClaimIsSent) else { return world.after(0, on: self, "claim", send) }
         send()
         reach(.afterSendBeforeAnswer)
@@ -271,7 +273,7 @@ extension SimulatedNode {
         reach(.afterClaimBeforeSpawn)
         let decidedAt = world.now
         world.after(0, on: self, "launch") { [unowned self] in
-            // Who is stopped between looking at their trust and spawning cannot know it.
+            // A node that is paused between checking its trust and spawning cannot detect that.
             begin(order, digest: digest, isStopped: world.now > decidedAt)
         }
     }
@@ -284,9 +286,9 @@ extension SimulatedNode {
             case .untrusted: world.mutant == .startWithoutTrust
             }
         guard isMistaken, let session, let known = known[grant.key.job] else {
-            return world.say("\(name) does not start \(grant.key): \(why.rawValue)")
+            return world.logLine("\(name) does not start \(grant.key): \(why.rawValue)")
         }
-        // The mistake: it is started all the same, and its end is not told yet.
+        // The injected bug: it is started anyway, and its end is not reported yet.
         let order = RunOrder(
             grant: grant,
             name: known.name,

@@ -12,12 +12,11 @@ internal import Runner
 internal import Scheduler
 internal import Vocabulary
 
-/// A machine with a node's process on it, or without.
+/// A machine, on which a node's process may be running.
 ///
-/// The cores are the product's own, `DispatchMachine` among them. What is written here once more is
-/// what `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and
-/// `JobListFollower` do around them: they are actors on real clocks and sockets, and too thin to be
-/// cut in two.
+/// The cores, including `DispatchMachine`, are the product's own. This type reimplements what
+/// `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and `JobListFollower`
+/// do around them, because those are actors on real clocks and sockets, and too thin to be split.
 final class SimulatedNode {
     /// What outlives the process.
     struct Disk {
@@ -69,7 +68,7 @@ final class SimulatedNode {
     /// The same, as the checks work it out: from true times, by this machine's boot clock.
     var provenUntil: Int64 = 0
     var witness = HistoryWitness()
-    /// The most writes of the store that it was told of, with the epoch.
+    /// The highest write count that the store has reported to this node, with the epoch.
     var toldWrites: (epoch: UInt32, writes: Int64) = (0, 0)
 
     // The race.
@@ -81,7 +80,7 @@ final class SimulatedNode {
     var wakeAt: Int64?
     var lastPulse: StorePulse?
     var startWatch = PendingStartMachine()
-    /// How many starts of each job waited, when it last heard of them.
+    /// How many starts of each job were pending at the last update.
     var waitingStarts: [UID: Int]?
     var isCatchingUp = false
     var isAskedAgain = false
@@ -104,8 +103,8 @@ final class SimulatedNode {
 
     // The runs.
     var runnerTrust: SessionTrust?
-    /// When it died or stood still, so that it could end no task.
-    var absences: [Evidence.Stretch] = []
+    /// When it was dead or paused, and so could not end any task.
+    var absences: [Evidence.TimeSpan] = []
     var runs: [RunID: Active] = [:]
     var finished: Set<RunID> = []
     var earlyKills: [RunID: KillOrder] = [:]
@@ -168,7 +167,7 @@ final class SimulatedNode {
         isUp = true
         life += 1
         forgetProcess()
-        world.say("\(name) starts")
+        world.logLine("\(name) starts")
         let orphans = disk.journal.sorted().compactMap { world.evidence.tasks[$0] }
             .filter { $0.isAlive && $0.host == index && $0.boot == boot }
         for orphan in orphans { orphan.signal(.terminate) }
@@ -237,8 +236,8 @@ final class SimulatedNode {
     /// SIGKILL: the process is gone, its tasks are not.
     func crash() {
         guard isUp else { return }
-        world.say("\(name) is killed")
-        absences.append(Evidence.Stretch(from: world.now, to: world.now))
+        world.logLine("\(name) is killed")
+        absences.append(Evidence.TimeSpan(from: world.now, to: world.now))
         isUp = false
         life += 1
         inbox = []
@@ -255,12 +254,14 @@ final class SimulatedNode {
         clock.reboot(at: world.now)
     }
 
-    /// The process stands still for `length`; with the whole machine, its tasks do too.
+    /// Pauses the process for `length`; if the whole machine is suspended, its tasks pause too.
     func freeze(for length: Int64, withTasks isSuspended: Bool) {
         guard isUp, !isFrozen else { return }
-        world.say("\(name) stands still for \(length) ms\(isSuspended ? " with its tasks" : "")")
+        world.logLine(
+            "\(name) stands still for \(length) ms\(isSuspended ? " with its tasks" : "")"
+        )
         frozenUntil = world.now + length
-        absences.append(Evidence.Stretch(from: world.now, to: frozenUntil))
+        absences.append(Evidence.TimeSpan(from: world.now, to: frozenUntil))
         if isSuspended {
             for task in world.evidence.living(on: index) { task.sleep(for: length) }
         }
@@ -268,7 +269,7 @@ final class SimulatedNode {
         world.after(length, "thaw") { [unowned self] in
             if isSuspended { clock.suspended += length }
             guard isUp, !isFrozen else { return }
-            world.say("\(name) goes on")
+            world.logLine("\(name) goes on")
             world.drainInbox(of: self)
             world.announceMembers()
         }
@@ -277,7 +278,7 @@ final class SimulatedNode {
     /// Stops in good order: no more claims, the runs end, the session is closed.
     func leave() {
         guard isUp, !isFrozen, !isLeaving else { return }
-        world.say("\(name) leaves")
+        world.logLine("\(name) leaves")
         isLeaving = true
         handle(.draining(true))
         for run in runs.keys.sorted() { handle(.shutdown(grace: .seconds(3)), for: run) }
@@ -304,7 +305,7 @@ final class SimulatedNode {
         else {
             return false
         }
-        world.say("\(name): \(point.rawValue)")
+        world.logLine("\(name): \(point.rawValue)")
         let term = world.setup.term
         let crashes = world.draw(0...2) == 0
         let length = world.draw((crashes ? 500 : 100)...term * 2)

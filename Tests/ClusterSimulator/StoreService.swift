@@ -1,4 +1,4 @@
-// The store at the other end of the wire: its state, its weather, and the mistakes it may make.
+// The simulated store server: its state, its faults, and its injected bugs.
 
 internal import StoreFixtures
 internal import LockLease
@@ -53,7 +53,7 @@ extension StoreRequest {
     }
 
     /// Whether it may see what is not certain yet.
-    var isGlance: Bool {
+    var allowsDirtyRead: Bool {
         if case .runs = self { true } else { false }
     }
 }
@@ -81,7 +81,7 @@ enum StoreReply {
     case failed(StoreError)
 }
 
-/// The store with its weather.
+/// The store with its faults.
 struct StoreService {
     var model: ModelStore
     /// How far its clock is ahead of true time.
@@ -98,7 +98,7 @@ struct StoreService {
     var certain: (model: ModelStore, at: Int64)?
     /// Counts restarts and failovers: calls that were under way over one have no known outcome.
     var life = 0
-    /// Which life of the store each member has its connection to.
+    /// Which incarnation of the store each member is connected to.
     var contacts: [Int: Int] = [:]
 
     init(requestMemory: Duration) {
@@ -120,7 +120,7 @@ extension World {
         if isCut || store.isAway || happens(store.refused) {
             return fail(call, .unavailable("cut"), soon: draw(0...1) == 0)
         }
-        // The connections are to a server that is gone: only whoever asks who is there goes on.
+        // The connections are to a server that is gone: only a request for its identity proceeds.
         if store.contacts[sender, default: store.life] != store.life, !request.isIdentify {
             let asksFirst = sender >= 0 && mutant != .historyIgnored
             if !asksFirst { store.contacts[sender] = nil }
@@ -134,7 +134,7 @@ extension World {
             isStraggler
             ? draw(100...setup.term * 3) : max(draw(store.latency), store.stalledUntil - now)
         if isStraggler { evidence.trouble(sender, from: now, to: now + delay + 1_000) }
-        if delay > Self.patience { fail(call, .unknown("no answer"), soon: false) }
+        if delay > Self.callTimeout { fail(call, .unknown("no answer"), soon: false) }
         after(delay, "arrive") { [unowned self] in arrive(call) }
     }
 
@@ -166,16 +166,16 @@ extension World {
         }
     }
 
-    private static let patience: Int64 = 5_000
+    private static let callTimeout: Int64 = 5_000
 
     private func fail(_ call: Call, _ error: StoreError, soon: Bool) {
-        let rest = max(1, call.sentAt + Self.patience - now)
+        let rest = max(1, call.sentAt + Self.callTimeout - now)
         after(soon ? draw(1...min(50, rest)) : rest, "fail") { call.finish(.failed(error)) }
     }
 
     /// The call is lost, or only its connection: then it arrives after its sender has given up.
     ///
-    /// Whoever reads in between finds nothing of a call that is yet to be applied.
+    /// A read in between sees nothing of a call that is yet to be applied.
     private func lose(_ call: Call) {
         guard happens(50) else { return fail(call, .unknown("lost"), soon: false) }
         fail(call, .unknown("connection reset"), soon: true)
@@ -183,7 +183,7 @@ extension World {
     }
 
     private func arrive(_ call: Call) {
-        let isTooLate = now - call.sentAt > Self.patience
+        let isTooLate = now - call.sentAt > Self.callTimeout
         if store.isAway || network.cutFromStore.contains(call.sender) {
             return fail(call, isTooLate ? .unknown("late") : .unavailable("away"), soon: true)
         }
@@ -212,9 +212,9 @@ extension World {
             if store.life != life || isCut {
                 return fail(call, .unknown("connection lost"), soon: !isCut)
             }
-            if store.certain != nil, !call.request.isGlance {
+            if store.certain != nil, !call.request.allowsDirtyRead {
                 // Not on the second disk yet.
-                if now - call.sentAt > Self.patience {
+                if now - call.sentAt > Self.callTimeout {
                     return fail(call, .unknown("not durable yet"), soon: true)
                 }
                 return deliver(call, reply, life: life)
@@ -223,7 +223,7 @@ extension World {
         }
     }
 
-    /// Tells every node that something has moved, each after a while of its own.
+    /// Notifies every node of a change, each with its own delay.
     func pulse() {
         for node in nodes where node.isUp && !node.isPulsePlanned {
             node.isPulsePlanned = true
@@ -233,12 +233,12 @@ extension World {
                     return
                 }
                 let pulse = store.model.pulse
-                after(draw(store.latency), on: node, "pulse") { node.heed(pulse) }
+                after(draw(store.latency), on: node, "pulse") { node.handlePulse(pulse) }
             }
         }
     }
 
-    /// Restarts the store: connections break, and it is away for `length`.
+    /// Restarts the store: connections break, and it is unavailable for `length`.
     func restartStore(for length: Int64) {
         store.life += 1
         store.isAway = true

@@ -31,10 +31,10 @@ final class TimerClients {
     init(_ world: World) {
         self.world = world
         uid = UID(Digest(high: StableHash.of(Self.name), low: world.chance.next()).description)
-        var habits = TaskHabits()
-        habits.longest = world.pick([300, 8_000])
-        habits.failsInPercent = world.pick([0, 20])
-        var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+        var behaviour = TaskBehaviour()
+        behaviour.longest = world.pick([300, 8_000])
+        behaviour.failsInPercent = world.pick([0, 20])
+        var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
         spec.timers = TimerSpec()
         spec.timers?.groupLimit = world.pick([nil, 1, 2])
         spec.retries.limit = world.pick([0, 1])
@@ -106,12 +106,12 @@ final class TimerClients {
                 if tries > 1 { send(options, key, tries: tries - 1) }
                 return
             }
-            world.say("\(key): \(answer.result)")
+            world.logLine("\(key): \(answer.result)")
             let isMistaken =
                 world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
             acknowledged.insert(key)
-            world.tell(outcome, of: uid, from: nil)
+            world.announceTimers(outcome, of: uid, from: nil)
         }
     }
 
@@ -181,7 +181,7 @@ final class TimerClients {
         }
     }
 
-    /// All troubles are over for a while.
+    /// All faults ended a while ago.
     func finish() {
         for key in cancelled.sorted() where starts[key] != nil {
             report("T2", key, "its cancel was in time, and it has started")
@@ -205,8 +205,8 @@ final class TimerClients {
 }
 
 extension World {
-    /// Spreads word of the timers that `outcome` has left due soon; some of it is lost.
-    func tell(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
+    /// Announces the timers that `outcome` has left due soon; some announcements are lost.
+    func announceTimers(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
         guard let hint = TimerHint(outcome.dueSoon, of: job) else { return }
         for node in nodes where node.isUp {
             carry(from: sender ?? node.index, to: node, "hint") { [unowned node] in

@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import ClusterSimulator
 
-/// What these are to catch: a follower that goes by the wrong day where clocks or dates change.
+/// Guards against a follower that goes by the wrong day where clocks or dates change.
 @Suite struct `A daily chain` {
     private static func instant(_ text: String) -> Instant {
         Instant(rfc3339: "2026-\(text):00Z") ?? .epoch
@@ -28,10 +28,10 @@ import Vocabulary
         let world = World(seed: 1, setup: setup, mutant: nil)
         world.nodes = [SimulatedNode(0, in: world)]
         world.master = SimulatedMaster(world)
-        var habits = TaskHabits()
-        habits.shortest = .minutes(10)
-        habits.longest = .minutes(10)
-        var task = ShellTask(command: habits.command)
+        var behaviour = TaskBehaviour()
+        behaviour.shortest = .minutes(10)
+        behaviour.longest = .minutes(10)
+        var task = ShellTask(command: behaviour.command)
         var sync = JobSpec(task: .shell(task), schedule: schedule)
         sync.timeZone = SlowZone.berlin.name
         sync.rules.jitter = jitter
@@ -77,13 +77,13 @@ import Vocabulary
         // New York goes back.
         ("10-30", ["11-01T00:30 10-31T01:30", "11-02T01:30 11-02T01:30"]),
     ])
-    func `goes by the newest instant across each clock change`(day: String, pays: [String]) {
+    func `uses the newest scheduled time across each clock change`(day: String, pays: [String]) {
         let found = days(from: day, sync: "30 2 * * *", pay: "30 20 * * *")
         #expect(found["pay"] == pays.map { $0.split(separator: " ").map { Self.instant("\($0)") } })
         #expect(found["load"]?.count == 3 && found["load"]?.allSatisfy { $0[0] == $0[1] } == true)
     }
 
-    @Test func `keeps its instant when it goes on after midnight`() {
+    @Test func `keeps its scheduled time when it continues after midnight`() {
         let found = days(from: "03-27", sync: "55 23 * * *", pay: "0 0 * * *")
         let syncs = ["03-27T22:55", "03-28T22:55", "03-29T21:55"].map(Self.instant)
         let pays = ["03-28T04:00", "03-29T04:00", "03-30T04:00"].map(Self.instant)

@@ -4,8 +4,8 @@ import Testing
 @testable import ClusterSimulator
 
 /// A sample of what `simulate-cluster judge` runs for many seeds.
-@Suite struct `The list of problems, under an independent judge` {
-    static let faults = LastingFault.all.filter { $0.manner == .stalls || $0.call == .finish }
+@Suite struct `The list of problems, checked independently` {
+    static let faults = LastingFault.all.filter { $0.failureMode == .stalls || $0.call == .finish }
 
     @Test(.tags(.randomized), arguments: faults)
     func `is not empty while work is overdue, and is empty after the repair`(_ fault: LastingFault)
@@ -20,10 +20,10 @@ import Testing
         #expect(outcome.violations == [] && outcome.doneCount > 200)
     }
 
-    @Test func `is found wrong if it has only the causes that are known`() {
+    @Test func `is detected as wrong if it lists only known causes`() {
         let scenario = JudgedScenario(
             seed: 1,
-            fault: LastingFault(call: .pendingStarts, manner: .stalls),
+            fault: LastingFault(call: .pendingStarts, failureMode: .stalls),
             listsOverdueWork: false
         )
         #expect(scenario.run().violations.map(\.invariant) == ["J1"])

@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `was told which logs no node could hand over`() async throws {
+    func `reports which logs no node could provide`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try await cluster.output(of: "job add hello --shell date")
         let run = try await cluster.document(of: "job run hello --wait")["id"] as? String
@@ -172,7 +172,7 @@ import Testing
         """
     }
 
-    /// What must be the same before and after, by question.
+    /// The responses that must be the same before and after, by request.
     private func answers(of cluster: TestCluster) async throws -> [String: String] {
         var answers = ["export": try await cluster.output(of: "export")]
         for list in ["job list", "calendar list"] {

@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `A client of the events` {
     @Test(.tags(.integration))
-    func `misses nothing and hears nothing twice when its master dies`() async throws {
+    func `misses no event and gets none twice when its master dies`() async throws {
         let cluster = try await TestCluster(nodes: 1, masters: 2)
         let listener = Listener(token: cluster.read("token"))
         let first = listener.follow(try #require(cluster.members["m1"]?.http))
@@ -27,7 +27,7 @@ import Testing
         await cluster.crash("m1")
         await first.value
         let before = listener.ended.count
-        // What happens while nobody listens is told all the same.
+        // Events that happen while no client is connected are still delivered.
         try await eventually("a run more has ended") {
             let runs = try await cluster.rota("run", "list", "--state", "succeeded", "-o", "name")
             return runs.lines.count > before
@@ -87,12 +87,12 @@ private final class Listener: Sendable {
         return Task { [self] in
             try? await client.stream(call) { event in
                 guard case .chunk(let bytes) = event else { return }
-                self.hear(String(decoding: bytes, as: UTF8.self))
+                self.receiveText(String(decoding: bytes, as: UTF8.self))
             }
         }
     }
 
-    private func hear(_ text: String) {
+    private func receiveText(_ text: String) {
         state.withLock { state in
             var lines = (state.rest + text).components(separatedBy: "\n")
             state.rest = lines.removeLast()

@@ -66,7 +66,7 @@ struct `Hosts that are set up by init and join` {
         }
         try await hosts.must("test ! -e etc/cluster.key", on: "b")
 
-        // At b's address there is now somebody with a good certificate of another cluster.
+        // A server with a valid certificate of another cluster now listens at b's address.
         try await hosts.start("node", on: "a")
         try await hosts.must(
             "\(line) && cat \(other.folder)/a/etc/authority.pem >>etc/authority.pem",
@@ -104,7 +104,7 @@ struct `Hosts that are set up by init and join` {
         #expect(!answers.isEmpty && answers.count.isMultiple(of: 20), "each round has twenty")
     }
 
-    @Test func `forget the last node for good, with its run and its key`() async throws {
+    @Test func `remove the last node permanently, with its run and its key`() async throws {
         let hosts = try await TestHosts()
         try await hosts.join("b")
         try await hosts.join("c", as: "master")

@@ -9,7 +9,13 @@ import Testing
         let cluster = try await TestCluster(nodes: 2)
         let mark = "rota-mark-\(Int.random(in: 0..<1_000_000))"
         // A shell and a child of it, both deaf to TERM.
-        let added = try await cluster.rota("job", "add", "stubborn", "--shell", stubborn(mark))
+        let added = try await cluster.rota(
+            "job",
+            "add",
+            "stubborn",
+            "--shell",
+            scriptIgnoringTerm(mark)
+        )
         #expect(added.code == 0, "\(added.err)")
         let started = try await cluster.rota("job", "run", "stubborn")
         #expect(started.code == 0, "\(started.err)")
@@ -31,7 +37,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `nothing starts after pause has returned, nor under an old text after edit`() async throws
+    func `nothing starts after pause returns, or with the old definition after edit`() async throws
     {
         let cluster = try await TestCluster(nodes: 3, masters: 2)
         let log = cluster.path("starts")
@@ -47,7 +53,7 @@ import Testing
         #expect(added.code == 0, "\(added.err)")
         await eventually("it runs") { !cluster.read("starts").isEmpty }
         #expect(try await cluster.rota("job", "set", "tick", "shell=echo two >> \(log)").code == 0)
-        // The edit is law: whatever was claimed before it may still write, nothing after it may.
+        // The edit is in force: runs claimed before it may still write, but none after it.
         await eventually("the new text runs") { cluster.read("starts").contains("two") }
         let settled = cluster.read("starts").components(separatedBy: "one").count
         #expect(try await cluster.rota("job", "pause", "tick").code == 0)
@@ -146,7 +152,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `wrong input gets a sentence and changes nothing`() async throws {
+    func `invalid input gets an explanation and changes nothing`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         #expect(
             try await cluster.rota("job", "add", "good", "--schedule", "@daily", "--shell", "true")
@@ -192,7 +198,7 @@ import Testing
         #expect(try await cluster.rota("job", "list", "-o", "name").lines.count == 19)
     }
 
-    private func stubborn(_ mark: String) -> String {
+    private func scriptIgnoringTerm(_ mark: String) -> String {
         let sleeper = "exec -a \(mark) sleep 300"
         return "exec bash -c \"trap '' TERM; (\(sleeper)) & \(sleeper)\""
     }

@@ -1,4 +1,4 @@
-// Logs through masters: parts of them, searches, and what runs say of themselves.
+// Logs through masters: ranges, searches, and the progress and results of runs.
 
 import Foundation
 import HTTPClient
@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `Logs through a master` {
     @Test(.tags(.integration))
-    func `are answered in part, by stream, searched, and with what the run says of itself`()
+    func `are served by range, by stream and by search, with progress and results`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 1)
@@ -41,7 +41,7 @@ import Testing
         let end = "first\nsecond\n::progress 40 dumping\n::set rows=1200\n".utf8.count
         #expect(part.header("Content-Range") == "bytes \(end - 5)-\(end - 1)/\(end)")
         #expect(part.header("Rota-Log-Missing") == nil)
-        // An EventSource comes back until it is told that there is no more.
+        // An EventSource reconnects until it is told that the log has ended.
         let events = [(name: "Accept", value: "text/event-stream")]
         let last = try await Self.get("\(run)/log?stream=err", headers: events, cluster)
         #expect(last.text.contains("event: end\nid: \(end)\n"), "\(last.text)")
@@ -172,7 +172,7 @@ import Testing
 
 @Suite(.cleansUp, .serialized) struct `A log whose node is lost` {
     @Test(.tags(.integration))
-    func `is read from its neighbour, which says how far it has it`() async throws {
+    func `is read from its neighbour, which reports how much of it it has`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         let command = "seq 1 20000; echo last words >&2; sleep 300"
         #expect(try await cluster.rota("job", "add", "long", "--shell", command).code == 0)

@@ -66,7 +66,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is in goes before what is out, and both before weekdays`() throws {
+    @Test func `included days override excluded days, and both override weekdays`() throws {
         let calendar = try DayCalendar(
             weekdays: DayCalendar.workweek,
             included: [CalendarDays(parsing: "2026-02-14")],
@@ -114,7 +114,7 @@ import Vocabulary
     /// At a fifth of the days, for each is looked up in a list.
     private func compare(_ set: DaySet, _ numbers: Set<Int64>, in window: Range<Int64>) {
         let sorted = numbers.sorted()
-        // Told together: single expectations would take most of the time.
+        // Checked together, because separate expectations would take most of the time.
         var wrong: [String] = []
         for day in stride(from: window.lowerBound, to: window.upperBound, by: 5) {
             let next = set.first(atOrAfter: day)

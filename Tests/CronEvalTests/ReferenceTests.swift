@@ -1,4 +1,4 @@
-// The search against a slow evaluator that is right by looking at it.
+// Compares the search with a slow evaluator that is obviously correct.
 
 import CronProof
 import FoundationEssentials
@@ -52,7 +52,7 @@ import Testing
         #expect(tally.answers[.forward] ?? 0 > 20)
     }
 
-    @Test func `next and previous are one set seen from two sides`() throws {
+    @Test func `next and previous enumerate the same set`() throws {
         let tally = try prove(.laws)
         #expect(tally.answers[.law] ?? 0 > 10_000)
     }

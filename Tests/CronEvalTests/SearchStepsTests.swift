@@ -1,4 +1,4 @@
-// How much a search looks at, in the cases that are worst for it.
+// How many steps a search takes in its worst cases.
 
 @testable import CronEval
 import Synchronization
@@ -25,7 +25,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
 }
 
 @Suite struct `Steps of the search` {
-    /// The most questions about days that one next or previous fire of `text` costs.
+    /// The most day lookups that one next or previous fire of `text` costs.
     private func mostQuestions(
         _ text: String,
         zone: String,
@@ -54,8 +54,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         return most
     }
 
-    @Test func `a leap day that a calendar allows once in a lifetime takes a few questions`() throws
-    {
+    @Test func `a leap day that a calendar rarely allows takes few lookups`() throws {
         let sparse = DayCalendar(
             weekdays: 0b1,
             included: [try CalendarDays(parsing: "2196-02-29")],
@@ -71,14 +70,14 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         }
     }
 
-    @Test func `dense schedules take no more than sparse ones`() throws {
+    @Test func `dense schedules take no more steps than sparse ones`() throws {
         for text in ["* * * * *", "* * * * * *", "30 2 * * *", "30 1 * * *"] {
             let most = try mostQuestions(text, zone: "America/New_York", allowed: nil)
             #expect(most <= 4, "\(text)")
         }
     }
 
-    @Test func `counting asks by changes of the clock, not by fires`() throws {
+    @Test func `counting takes steps per clock change, not per fire`() throws {
         let schedule = try Schedule("* * * * * *", zone: "America/New_York")
         guard case .fields(let pattern) = schedule.timing else {
             Issue.record("read as \(schedule.timing)")
@@ -88,7 +87,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         let walls = WallTimes(times: pattern.times, dates: dates)
         let century = Int64(946_684_800)..<4_102_444_800
         #expect(walls.fireCount(in: century, by: schedule.clock) == century.count)
-        // Two changes a year, and three questions between them.
+        // Two changes a year, and three lookups between them.
         #expect(dates.counter.questions.withLock { $0 } <= 201 * 3)
     }
 

@@ -3,7 +3,7 @@
 internal import CronEval
 internal import Vocabulary
 
-/// A place and a time that schedules are looked at.
+/// A time zone and a period in which schedules are compared.
 struct ProofWindow {
     let zone: ProofZone
     let history: WallHistory
@@ -130,7 +130,7 @@ extension ProofWindow {
     /// All fires in UTC seconds, in order, without blackouts and jitter.
     func fires(of cron: ReferenceCron, for job: ProofJob, in range: Range<Int>) -> [Int] {
         let unit = history.unit
-        let custom = ReferenceCustom(job.policy, isInterval: cron.isInterval)
+        let custom = ReferenceShiftPolicy(job.policy, isInterval: cron.isInterval)
         let ticks = range.lowerBound.floored(by: unit)..<range.upperBound.floored(by: unit) + 1
         let walls = history.wallsThatMatter(for: ticks)
         let minutes = cron.minutesOfDay

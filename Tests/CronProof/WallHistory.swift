@@ -1,8 +1,8 @@
-// What a wall shows, tick by tick: the heart of the slow reference.
+// Wall-clock time, tick by tick: the core of the slow reference.
 
 internal import Vocabulary
 
-/// A stretch of time as one sees it who looks at the wall at every tick.
+/// A period, as the wall-clock time at each of its ticks.
 struct WallHistory {
     /// Seconds per tick: 60, or 1 where clocks change within a minute.
     let unit: Int
@@ -31,8 +31,8 @@ struct WallHistory {
         return passes.indices.contains(place) ? passes[place] : []
     }
 
-    /// When something fires that is meant for `wall`, by the words of the dialect.
-    func fires(at wall: Int, by custom: ReferenceCustom) -> [Int] {
+    /// When something that is scheduled for `wall` fires, as the dialect specifies.
+    func fires(at wall: Int, by custom: ReferenceShiftPolicy) -> [Int] {
         let shown = passes(of: wall)
         // More than three hours apart: a correction of the calendar, not of the clock.
         let far = 3 * 3_600 / unit
@@ -72,7 +72,7 @@ struct WallHistory {
 }
 
 /// What a schedule does when clocks change.
-struct ReferenceCustom {
+struct ReferenceShiftPolicy {
     enum Overlap { case first, last, both }
 
     var makesUp: Bool

@@ -1,9 +1,9 @@
-// What happens when, in virtual time: a binary heap of plain numbers beside a shelf of entries.
+// The event queue in virtual time: a binary heap of plain numbers beside an array of entries.
 
 /// Entries by the time they are due, first come first served among equals.
-package struct Agenda<Entry> {
-    private var order = AgendaOrder()
-    private var shelf: [Entry?] = []
+package struct EventQueue<Entry> {
+    private var order = EventOrder()
+    private var entrySlots: [Entry?] = []
 
     package init() {}
 
@@ -16,21 +16,21 @@ package struct Agenda<Entry> {
     /// - Complexity: O(log of the entries there are).
     package mutating func add(_ entry: Entry, at due: Int64) {
         let place = order.add(at: due)
-        if place == shelf.count { shelf.append(entry) } else { shelf[place] = entry }
+        if place == entrySlots.count { entrySlots.append(entry) } else { entrySlots[place] = entry }
     }
 
     package mutating func pop() -> (due: Int64, entry: Entry)? {
-        guard let (due, place) = order.pop(), let entry = shelf[place] else { return nil }
-        shelf[place] = nil
+        guard let (due, place) = order.pop(), let entry = entrySlots[place] else { return nil }
+        entrySlots[place] = nil
         return (due, entry)
     }
 }
 
-/// The order of an agenda, and where on a shelf each of its entries is.
+/// The order of an event queue, and the array slot of each of its entries.
 ///
-/// It knows nothing of the entries: whoever keeps the shelf beside it, in a module of its own, does
-/// not pay for what their type is.
-package struct AgendaOrder {
+/// It does not know the type of the entries, so a caller in another module that keeps the array
+/// pays nothing for generics.
+package struct EventOrder {
     /// Small and without references, since a heap moves its elements about.
     private struct Mark {
         let due: Int64
@@ -54,7 +54,7 @@ package struct AgendaOrder {
 
     package var next: Int64? { heap.first?.due }
 
-    /// Answers where the entry's place on the shelf is: one that is free, or the next new one.
+    /// Returns the entry's slot in the array: a free one, or the next new one.
     ///
     /// - Complexity: O(log of the entries there are).
     package mutating func add(at due: Int64) -> Int {
@@ -66,7 +66,7 @@ package struct AgendaOrder {
             place = places
             places += 1
         }
-        rise(Mark(due: due, order: count, place: place))
+        siftUp(Mark(due: due, order: count, place: place))
         return place
     }
 
@@ -78,7 +78,7 @@ package struct AgendaOrder {
         return (top.due, top.place)
     }
 
-    private mutating func rise(_ mark: Mark) {
+    private mutating func siftUp(_ mark: Mark) {
         heap.append(mark)
         var child = heap.count - 1
         while child > 0 {

@@ -1,9 +1,9 @@
-// One seed: which nodes, which troubles when, and what must hold during and after them.
+// One seed: its nodes, its faults, and what must hold during and after them.
 
 internal import Gossip
 internal import Vocabulary
 
-/// What came of a scenario.
+/// The result of a scenario.
 package struct ScenarioOutcome: Equatable, Sendable {
     /// What must never be and was; empty is good.
     package var violations: [String]
@@ -12,17 +12,17 @@ package struct ScenarioOutcome: Equatable, Sendable {
     package var nodes: Int
     package var faults: [Fault]
     package var events: Int
-    /// From the end of all troubles to equal views and lists, in virtual seconds.
+    /// From the end of all faults to equal views and lists, in virtual seconds.
     package var healedAfter: Double?
 }
 
-/// A cluster, its troubles and its checks, all from one seed.
+/// A cluster, its faults and its checks, all from one seed.
 ///
-/// Of what a cluster as a whole must keep, this checks what gossip answers for: that every copy of
-/// the list is one that the store had, that what is handed on only moves forward, that all agree
-/// once troubles are over, that healthy members are not called failed, that queues stay short and
-/// kills are delivered once or reported, and that nothing deleted or outdated comes back. That no
-/// run starts under an old list is for the tests of stores and scheduler: no claim happens here.
+/// This checks the guarantees that gossip is responsible for: every replica of the list is one that
+/// the store had, delivered changes only move forward, all agree once faults are over, healthy
+/// members are not declared failed, queues stay short, kills are delivered once or reported, and
+/// nothing deleted or outdated comes back. No claim happens here, so the tests of stores and
+/// scheduler check that no run starts under an old list.
 package final class Scenario {
     private static let bound = Duration.seconds(45)
 
@@ -32,7 +32,7 @@ package final class Scenario {
     var chance: SeededGenerator
     var kills: [Kill] = []
     /// A direction or island that fixes itself at the end of the round with this number.
-    var mendings: [Int: [() -> Void]] = [:]
+    var scheduledRepairs: [Int: [() -> Void]] = [:]
     var round = 0
     var isLossHigh = false
 
@@ -60,7 +60,7 @@ package final class Scenario {
         cluster.isTailing = true
     }
 
-    /// How somebody repeats this scenario.
+    /// The command that reproduces this scenario.
     package var command: String {
         let words = faults.map(\.rawValue).joined(separator: ",")
         return "simulate-gossip --seed \(seed) --nodes \(originals) --faults \(words)"
@@ -78,7 +78,7 @@ package final class Scenario {
         cluster.run(for: .milliseconds(draw(0...5_000)))
         for round in 0..<draw(10...30) {
             self.round = round
-            for fix in mendings.removeValue(forKey: round) ?? [] { fix() }
+            for fix in scheduledRepairs.removeValue(forKey: round) ?? [] { fix() }
             for fault in faults { cause(fault) }
             commitSome()
             cluster.run(for: .milliseconds(draw(200...1_500)))
@@ -95,7 +95,7 @@ package final class Scenario {
             checkQuiet()
         }
         checkKills()
-        checkWrongs()
+        checkFalseFailures()
         return ScenarioOutcome(
             violations: cluster.violations,
             trace: cluster.trace,
@@ -122,7 +122,9 @@ package final class Scenario {
         let isBurst = faults.contains(.burst) && isLucky(oneIn: 5)
         for _ in 0..<(isBurst ? draw(10...60) : 1) {
             let size = isBurst && isLucky(oneIn: 10) ? 20_000 : 100
-            let writers = cluster.live.filter { $0.island == 0 && $0.away(at: cluster.time) == nil }
+            let writers = cluster.live.filter {
+                $0.partitionID == 0 && $0.away(at: cluster.time) == nil
+            }
             if let writer = writers.randomElement(using: &chance), !isLucky(oneIn: 6) {
                 cluster.commit(on: writer.index, body: size)
             } else {

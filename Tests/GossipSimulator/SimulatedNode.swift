@@ -1,4 +1,4 @@
-// One node of a simulated cluster: a machine, its disk, its clocks and its troubles.
+// One node of a simulated cluster: a machine, its disk, its clocks and its faults.
 
 package import Gossip
 package import Vocabulary
@@ -12,7 +12,7 @@ package final class SimulatedNode {
         case apply([ChangeBatch])
         case request(UInt64, StreamRequest, from: Int, life: Int)
         case tail
-        /// The store answered a question of gossip's.
+        /// The store responded to a request from gossip.
         case catchUp
         /// The process runs again, or has time for the next item.
         case resume
@@ -34,8 +34,8 @@ package final class SimulatedNode {
     package var clockOffset = Duration.zero
     /// How much its wall clock gains, in millionths.
     package var drift = 0
-    /// Who is on the same island can be reached.
-    package var island = 0
+    /// The network partition; only nodes in the same one can reach each other.
+    package var partitionID = 0
     package internal(set) var delivered: [Signal] = []
     package internal(set) var notes: [GossipNotice] = []
     /// Frozen until then: nothing is handled.
@@ -59,11 +59,11 @@ package final class SimulatedNode {
     var isResumePlanned = false
     var behindSince: MonotonicInstant?
     /// For how many turns of its tailer it has known nobody.
-    var lonelyTurns = 0
+    var isolatedTurns = 0
     var sent = 0
     /// How often in a row it asked to be woken at once, and when last.
-    var hurries = 0
-    var hurried = MonotonicInstant(sinceBoot: .zero)
+    var immediateWakeUps = 0
+    var lastImmediateWakeUp = MonotonicInstant(sinceBoot: .zero)
     /// What this process handed on last.
     var lastAdvanced: Position?
 

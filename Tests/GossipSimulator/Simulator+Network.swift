@@ -17,14 +17,16 @@ extension Simulator {
         if node.isNewer { packet += [0x7E, 3, 1, 2, 3] }
         if node.criticalEvery > 0, node.sent % node.criticalEvery == 0 { packet += [0x80, 0] }
         note(packet)
-        guard let target = place(of: address, from: node), packet.count <= weather.longest else {
+        guard let target = place(of: address, from: node), packet.count <= conditions.longest else {
             return
         }
         let link = Link(from: node.index, to: target)
-        let copies = Double.random(in: 0..<1, using: &chance) < weather.duplication ? 2 : 1
+        let copies = Double.random(in: 0..<1, using: &chance) < conditions.duplication ? 2 : 1
         for _ in 0..<copies where !isLost(on: link) {
-            let extra = weather.spread > 0 ? Int(link.lot(seed) * Double(weather.spread)) : 0
-            let took = Int.random(in: weather.latency, using: &chance) + extra
+            let extra =
+                conditions.spread > 0
+                ? Int(link.randomFraction(seed) * Double(conditions.spread)) : 0
+            let took = Int.random(in: conditions.latency, using: &chance) + extra
             later(
                 .bytes(packet, from: node.address),
                 target,
@@ -35,8 +37,10 @@ extension Simulator {
     }
 
     private func isLost(on link: Link) -> Bool {
-        var loss = weather.loss
-        if weather.badLinks > 0, link.lot(~seed) < weather.badLinks { loss = max(loss, 0.5) }
+        var loss = conditions.loss
+        if conditions.badLinks > 0, link.randomFraction(~seed) < conditions.badLinks {
+            loss = max(loss, 0.5)
+        }
         return loss > 0 && Double.random(in: 0..<1, using: &chance) < loss
     }
 
@@ -54,7 +58,8 @@ extension Simulator {
 
     /// The node that a packet from `node` to `address` reaches, if any.
     private func place(of address: PeerAddress, from node: SimulatedNode) -> Int? {
-        guard let place = places[address], nodes[place].isUp, nodes[place].island == node.island,
+        guard let place = places[address], nodes[place].isUp,
+            nodes[place].partitionID == node.partitionID,
             cuts.isEmpty || !cuts.contains(Link(from: node.index, to: place))
         else { return nil }
         return place
@@ -62,7 +67,7 @@ extension Simulator {
 
     /// The node that a stream to `address` reaches: that takes both directions.
     private func partner(at address: PeerAddress, of node: SimulatedNode) -> Int? {
-        guard let place = place(of: address, from: node), !weather.isStreamLost,
+        guard let place = place(of: address, from: node), !conditions.isStreamLost,
             cuts.isEmpty || !cuts.contains(Link(from: place, to: node.index))
         else { return nil }
         return place
@@ -81,7 +86,7 @@ extension Simulator {
             return later(failure, node.index, node.life, after: .milliseconds(700))
         }
         if case .ping = request {
-            let trip = Duration.microseconds(Int64(2 * weather.latency.lowerBound))
+            let trip = Duration.microseconds(Int64(2 * conditions.latency.lowerBound))
             later(.event(.connected(number)), node.index, node.life, after: trip)
         }
         let item = SimulatedNode.Item.request(number, coded, from: node.index, life: node.life)
@@ -100,13 +105,13 @@ extension Simulator {
         let reply: StreamReply
         switch request {
         case .pushPull(let sheet):
-            sheetCount += 1
-            sheets[sheetCount] = (asker, life, number)
-            return perform(.snapshot(sheet, request: sheetCount), on: node)
+            rosterRequestCount += 1
+            rosterRequests[rosterRequestCount] = (asker, life, number)
+            return perform(.snapshot(sheet, request: rosterRequestCount), on: node)
         case .compare(let marks):
-            sheetCount += 1
-            sheets[sheetCount] = (asker, life, number)
-            return perform(.digest(marks, request: sheetCount), on: node)
+            rosterRequestCount += 1
+            rosterRequests[rosterRequestCount] = (asker, life, number)
+            return perform(.digest(marks, request: rosterRequestCount), on: node)
         case .pull(let revision):
             if let batches = node.list.changes(after: revision, limit: 20) {
                 reply = .batches(batches)
@@ -120,7 +125,7 @@ extension Simulator {
     }
 
     func answer(_ request: UInt64, _ reply: StreamReply) {
-        guard let asked = sheets.removeValue(forKey: request) else { return }
+        guard let asked = rosterRequests.removeValue(forKey: request) else { return }
         answer(reply, to: asked.number, asked.asker, asked.life)
     }
 

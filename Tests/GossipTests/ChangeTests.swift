@@ -32,20 +32,20 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `are a prefix of the store's everywhere, and equal after the storm`() {
+    func `are always a prefix of the store's history, and converge after the faults`() {
         for seed in 1...24 as ClosedRange<UInt64> {
             let cluster = Simulator(7, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(4))
             var chance = SeededGenerator(seed: seed)
             for round in 0..<60 {
-                cluster.weather = Weather(
+                cluster.conditions = NetworkConditions(
                     loss: round % 3 == 0 ? 0.4 : 0.1,
                     duplication: 0.1,
                     latency: 100...30_000
                 )
-                if round % 20 == 5 { cluster.nodes[6].island = 1 }
-                if round % 20 == 15 { cluster.nodes[6].island = 0 }
+                if round % 20 == 5 { cluster.nodes[6].partitionID = 1 }
+                if round % 20 == 15 { cluster.nodes[6].partitionID = 0 }
                 if round == 30 { cluster.crash(5) }
                 if round == 45 { cluster.restart(5, keepsList: seed % 2 == 0) }
                 let isLarge = Int.random(in: 0..<10, using: &chance) == 0
@@ -54,7 +54,7 @@ import Vocabulary
                 cluster.run(for: .milliseconds(100))
                 #expect(cluster.areListsPrefixes, "seed \(seed), round \(round)")
             }
-            cluster.weather = Weather()
+            cluster.conditions = NetworkConditions()
             let took = cluster.run(
                 until: { $0.areListsEqual && $0.areViewsEqual },
                 atMost: .seconds(30)
@@ -86,7 +86,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `of a store that went back replace what it has lost`() {
+    @Test func `of a store that was rolled back replace the lost ones`() {
         let cluster = Simulator(5, seed: 6)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -101,7 +101,7 @@ import Vocabulary
         cluster.storeEpoch = 2
         let batch = cluster.commitSilently(body: 50)
         _ = cluster.nodes[2].list.apply([batch])
-        cluster.tell(.published(batch), on: 2)
+        cluster.sendEvent(.published(batch), on: 2)
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(5))
         #expect(took != nil)
         #expect(
@@ -111,19 +111,19 @@ import Vocabulary
         )
     }
 
-    @Test func `that another way brought in are announced to the others`() {
+    @Test func `that arrived by another path are announced to the other members`() {
         let cluster = Simulator(5, seed: 7)
         cluster.startAll()
         cluster.run(for: .seconds(3))
         for _ in 0..<5 { cluster.commitSilently() }
         let missed = cluster.store.changes(after: .zero, limit: 100) ?? []
         _ = cluster.nodes[4].list.apply(missed)
-        cluster.tell(.advanced(cluster.nodes[4].list.position), on: 4)
+        cluster.sendEvent(.advanced(cluster.nodes[4].list.position), on: 4)
         cluster.run(for: .milliseconds(200))
         #expect(cluster.areListsEqual)
     }
 
-    @Test func `are never handed on twice, though a report of an install comes late`() {
+    @Test func `are never delivered twice, even if an install is reported late`() {
         let cluster = Simulator(3, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -177,24 +177,24 @@ import Vocabulary
         let cluster = Simulator(4, seed: 8)
         cluster.startAll()
         cluster.run(for: .seconds(3))
-        cluster.weather.loss = 1
+        cluster.conditions.loss = 1
         cluster.commit(on: 0)
         cluster.run(for: .milliseconds(400))
-        cluster.weather.loss = 0
+        cluster.conditions.loss = 0
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(3))
         #expect(took != nil)
     }
 
-    @Test func `that no member has are asked of the store once two seconds have brought nothing`() {
+    @Test func `that no member has are fetched from the store after two seconds`() {
         let cluster = Simulator(4, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
         // The head of what a member never got rides on its probes, but nobody answers a stream.
-        cluster.weather.isStreamLost = true
-        cluster.weather.loss = 1
+        cluster.conditions.isStreamLost = true
+        cluster.conditions.loss = 1
         cluster.commit(on: 0)
         cluster.run(for: .milliseconds(500))
-        cluster.weather.loss = 0
+        cluster.conditions.loss = 0
         cluster.run(for: .milliseconds(1_500))
         #expect(cluster.nodes.allSatisfy { $0.storeAsked == 0 })
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(6))
@@ -202,7 +202,7 @@ import Vocabulary
         #expect(cluster.nodes[1...].allSatisfy { $0.storeAsked == 1 })
     }
 
-    @Test func `that are on their way from members are not asked of the store`() {
+    @Test func `that are in flight from members are not fetched from the store`() {
         let cluster = Simulator(6, seed: 10)
         cluster.startAll()
         cluster.run(for: .seconds(3))
@@ -215,7 +215,7 @@ import Vocabulary
         #expect(cluster.nodes.allSatisfy { $0.storeAsked == 0 })
     }
 
-    @Test func `that were refused are taken from no member again, but from the store`() {
+    @Test func `that were refused are fetched from the store, never again from a member`() {
         let cluster = Simulator(5, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -227,7 +227,7 @@ import Vocabulary
             cluster.run(for: .seconds(3))
         }
         let node = cluster.nodes[3]
-        // One refusal, one note, some questions further and further apart, and no way past it.
+        // One refusal, one note, some requests at growing intervals, and no progress past it.
         #expect(node.list.refusals == 1)
         #expect(node.notes.count { $0 == .quarantined(poison) } == 1)
         #expect((4...10).contains(node.storeAsked))
@@ -288,13 +288,17 @@ import Vocabulary
     )
 
     @Test(.tags(.randomized))
-    func `that kill arrive once, whatever is lost or doubled`() {
+    func `that kill are delivered once, despite loss and duplication`() {
         for seed in 1...20 as ClosedRange<UInt64> {
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(2))
-            cluster.weather = Weather(loss: 0.2, duplication: 0.3, latency: 100...5_000)
-            cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
+            cluster.conditions = NetworkConditions(
+                loss: 0.2,
+                duplication: 0.3,
+                latency: 100...5_000
+            )
+            cluster.sendEvent(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
             cluster.run(for: .seconds(1))
             #expect(cluster.nodes[2].delivered == [.kill(order)], "seed \(seed)")
             #expect(cluster.nodes[1].delivered.isEmpty)
@@ -306,12 +310,12 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(2))
         cluster.crash(2)
-        cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
+        cluster.sendEvent(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
         cluster.run(for: .seconds(2))
         #expect(cluster.nodes[0].notes == [.killUnacknowledged(order.run, by: NodeName("n2"))])
     }
 
-    @Test func `that settle go to everybody once`() {
+    @Test func `that settle a shard reach every member once`() {
         let cluster = Simulator(5, seed: 2)
         cluster.startAll()
         cluster.run(for: .seconds(2))
@@ -321,8 +325,8 @@ import Vocabulary
                 through: Instant(unixMilliseconds: 1_763_702_400_000 + Int64($0 % 3) * 60_000)
             )
         }
-        cluster.tell(.sendSignal(.settled(shards), to: nil), on: 1)
-        cluster.tell(.sendSignal(.pendingStarts, to: nil), on: 1)
+        cluster.sendEvent(.sendSignal(.settled(shards), to: nil), on: 1)
+        cluster.sendEvent(.sendSignal(.pendingStarts, to: nil), on: 1)
         cluster.run(for: .milliseconds(100))
         for index in [0, 2, 3, 4] {
             let settled = cluster.nodes[index].delivered.flatMap { signal -> [SettledShard] in

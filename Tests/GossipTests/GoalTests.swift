@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What is promised of fifty nodes; each test tells one figure.
+/// The goals for fifty nodes; each test reports one figure.
 @Suite struct `Fifty nodes` {
     /// Fifty nodes that all know each other.
     private func joined(_ seed: UInt64) -> Simulator {
@@ -16,7 +16,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `started at once all know each other within two seconds`() {
+    func `started at once discover each other within two seconds`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = Simulator(50, seed: seed, seeds: 3)
             cluster.startAll()
@@ -26,7 +26,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `all know of a crash within six and a half seconds`() {
+    func `all detect a crash within six and a half seconds`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = joined(seed)
             cluster.crash(17)
@@ -44,7 +44,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `call nobody failed while eight of them run a third of the time`() {
+    func `declare no member failed while eight of them run a third of the time`() {
         for seed in 1...3 as ClosedRange<UInt64> {
             let cluster = joined(seed)
             for _ in 0..<20 {
@@ -60,20 +60,21 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `in two halves agree again within five seconds of their meeting`() {
-        // Whenever that is: who started together must not look for the others at the same time.
+    func `split in half converge within five seconds after the partition heals`() {
+        // At any time: members that started together must not all search for peers at the same
+        // moment.
         for (place, seconds) in [120, 21, 23, 25, 27, 29].enumerated() {
             let cluster = joined(UInt64(place + 1))
-            for index in 25..<50 { cluster.nodes[index].island = 1 }
+            for index in 25..<50 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(seconds))
             #expect(cluster.state(of: 40, seenBy: 3) == .failed)
-            for index in 25..<50 { cluster.nodes[index].island = 0 }
+            for index in 25..<50 { cluster.nodes[index].partitionID = 0 }
             let took = cluster.run(until: \.areViewsEqual, atMost: .seconds(5))
             #expect(took != nil, "cut for \(seconds) s")
         }
     }
 
-    @Test func `cost each four packets and less than 500 bytes a second while nothing happens`() {
+    @Test func `each send four packets and under 500 bytes a second when idle`() {
         let cluster = joined(1)
         cluster.run(for: .seconds(10))
         let (packets, bytes) = (cluster.packets, cluster.bytes)

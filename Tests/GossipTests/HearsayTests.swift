@@ -1,4 +1,4 @@
-// What is known of a member before it has spoken for itself.
+// What is known of a member before it has sent its own status.
 
 import Testing
 import Vocabulary
@@ -11,20 +11,20 @@ import Vocabulary
 
     private var isHearsay: Bool? { roster[name]?.member.isKnownIndirectly }
 
-    private mutating func tell(life: UInt64, incarnation: UInt32) {
+    private mutating func sendEvent(life: UInt64, incarnation: UInt32) {
         let standing = MemberVersion(bootEpoch: life, incarnation: incarnation, state: .alive)
         let member = Member(name: name, role: .node, address: PeerAddress("a"), version: standing)
         let statement = Statement(member, by: NodeName("n2"))
         _ = roster.merge(statement, at: MonotonicInstant(sinceBoot: .seconds(1)))
     }
 
-    @Test mutating func `each life of a member is hearsay until its first sign`() {
+    @Test mutating func `each restart of a member is unconfirmed until it sends its own status`() {
         for life: UInt64 in 1...2 {
-            tell(life: life, incarnation: 0)
-            tell(life: life, incarnation: 1)
+            sendEvent(life: life, incarnation: 0)
+            sendEvent(life: life, incarnation: 1)
             #expect(isHearsay == true)
             roster.recordStatus(Sender(name: name, bootEpoch: life, position: .start))
-            tell(life: life, incarnation: 2)
+            sendEvent(life: life, incarnation: 2)
             #expect(isHearsay == false)
         }
     }

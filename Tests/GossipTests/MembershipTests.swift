@@ -16,13 +16,17 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `agrees again after loss, doubling and disorder, and loses no healthy member for good`() {
+    func `converges after loss, duplication and reordering, and keeps healthy members`() {
         for seed in 1...24 as ClosedRange<UInt64> {
             let cluster = Simulator(8, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.2, duplication: 0.1, latency: 100...60_000)
+            cluster.conditions = NetworkConditions(
+                loss: 0.2,
+                duplication: 0.1,
+                latency: 100...60_000
+            )
             cluster.run(for: .seconds(20))
-            cluster.weather = Weather()
+            cluster.conditions = NetworkConditions()
             let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(20))
             #expect(took != nil, "seed \(seed)")
         }
@@ -41,17 +45,17 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `holds nobody to have failed at five per cent loss`() {
+    func `declares no member failed at five per cent loss`() {
         for seed in 1...6 as ClosedRange<UInt64> {
             let cluster = Simulator(10, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.05)
+            cluster.conditions = NetworkConditions(loss: 0.05)
             cluster.run(for: .seconds(40))
-            #expect(cluster.wrongfulFailures == 0, "seed \(seed)")
+            #expect(cluster.falseFailures == 0, "seed \(seed)")
         }
     }
 
-    @Test func `finds a crashed member out within eight seconds, everywhere`() {
+    @Test func `detects a crashed member on all nodes within eight seconds`() {
         for seed in 1...5 as ClosedRange<UInt64> {
             let cluster = Simulator(7, seed: seed)
             cluster.startAll()
@@ -67,7 +71,7 @@ import Vocabulary
         }
     }
 
-    @Test func `takes a restarted member back though all hold it to have failed`() {
+    @Test func `readmits a restarted member that all consider failed`() {
         let cluster = Simulator(6, seed: 5)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -79,7 +83,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `takes a member back whose clock went backwards and whose epoch was lost`() {
+    @Test func `readmits a member whose clock went backwards and whose epoch was lost`() {
         let cluster = Simulator(4, seed: 6)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -97,12 +101,12 @@ import Vocabulary
             let cluster = Simulator(8, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(5))
-            for index in 4..<8 { cluster.nodes[index].island = 1 }
+            for index in 4..<8 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(40))
             #expect(cluster.state(of: 7, seenBy: 0) == .failed, "seed \(seed)")
             #expect(cluster.state(of: 0, seenBy: 7) == .failed, "seed \(seed)")
-            for index in 4..<8 { cluster.nodes[index].island = 0 }
-            // The other side's grave verdicts about our own side must not be believed meanwhile.
+            for index in 4..<8 { cluster.nodes[index].partitionID = 0 }
+            // Meanwhile the other side's failure verdicts about our side must be ignored.
             var isOwnSideTrusted = true
             let took = cluster.run(
                 until: { cluster in
@@ -121,32 +125,32 @@ import Vocabulary
 
     /// Those that started together must not call on the others together, every ten seconds.
     @Test(.tags(.randomized))
-    func `in two halves of two agrees again soon, whenever they meet`() {
+    func `split two and two converges soon, whenever the partition heals`() {
         for seed in 1...8 as ClosedRange<UInt64> {
             let cluster = Simulator(4, seed: seed)
             cluster.startAll()
             cluster.run(for: .seconds(5))
-            for index in 2..<4 { cluster.nodes[index].island = 1 }
+            for index in 2..<4 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(20 + Int(seed)))
             #expect(cluster.state(of: 2, seenBy: 0) == .failed)
-            for index in 2..<4 { cluster.nodes[index].island = 0 }
+            for index in 2..<4 { cluster.nodes[index].partitionID = 0 }
             let took = cluster.run(until: \.areViewsEqual, atMost: .seconds(7))
             #expect(took != nil, "seed \(seed)")
         }
     }
 
-    @Test func `takes an isolated member back that was alone for an hour`() {
+    @Test func `readmits a member that was isolated for an hour`() {
         let cluster = Simulator(5, seed: 8)
         cluster.startAll()
         cluster.run(for: .seconds(3))
-        cluster.nodes[4].island = 1
+        cluster.nodes[4].partitionID = 1
         cluster.run(for: .seconds(3_600))
-        cluster.nodes[4].island = 0
+        cluster.nodes[4].partitionID = 0
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(15))
         #expect(took != nil)
     }
 
-    @Test func `finds a seed that is up only long after its cluster, and knows nobody itself`() {
+    @Test func `finds a seed that starts long after the cluster and knows no peers`() {
         let cluster = Simulator(4, seed: 16)
         let seed = cluster.nodes[3].address
         for index in 0..<3 {
@@ -165,7 +169,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `forgives a frozen member, and is not accused by it when it thaws`() {
+    @Test func `readmits a frozen member, which accuses no peer when it resumes`() {
         let cluster = Simulator(6, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -174,14 +178,14 @@ import Vocabulary
         #expect(cluster.nodes[2].notes.contains { if case .stalled = $0 { true } else { false } })
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(15))
         #expect(took != nil)
-        #expect(cluster.wrongfulFailures == 0)
+        #expect(cluster.falseFailures == 0)
     }
 
-    @Test func `shows a silent ephemeral node as having left, and takes it back`() {
+    @Test func `shows a silent ephemeral node as having left, and readmits it`() {
         let cluster = Simulator(5, seed: 4)
         cluster.startAll()
-        cluster.tell(.tags(Member.Transience.ephemeral.tags), on: 3)
-        cluster.tell(.tags(Member.Transience.forgottenAfterStop.tags), on: 4)
+        cluster.sendEvent(.tags(Member.Transience.ephemeral.tags), on: 3)
+        cluster.sendEvent(.tags(Member.Transience.forgottenAfterStop.tags), on: 4)
         cluster.run(for: .seconds(5))
         for index in 3...4 { cluster.freeze(index, for: .seconds(60)) }
         cluster.run(for: .seconds(50))
@@ -193,7 +197,7 @@ import Vocabulary
         #expect(cluster.nodes[0].machine.members.allSatisfy { $0.state == .alive })
     }
 
-    @Test func `suspects nobody whom others can reach`() {
+    @Test func `does not suspect a member that other peers can reach`() {
         let cluster = Simulator(6, seed: 14)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -204,7 +208,7 @@ import Vocabulary
         #expect(cluster.nodes.allSatisfy { $0.machine.members.allSatisfy { $0.incarnation == 0 } })
     }
 
-    @Test func `sends an accusation back to whoever still believes the accused alive`() {
+    @Test func `returns an accusation to a peer that still considers the accused alive`() {
         let cluster = Simulator(4, seed: 15)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -230,7 +234,7 @@ import Vocabulary
         let cluster = Simulator(6, seed: 10)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.leave, on: 5)
+        cluster.sendEvent(.leave, on: 5)
         cluster.run(for: .seconds(1))
         #expect(cluster.nodes[5].hasLeft)
         for other in 0..<5 { #expect(cluster.state(of: 5, seenBy: other) == .left) }
@@ -239,7 +243,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `says goodbye to whoever is still at the newcomers`() {
+    @Test func `announces a departure to peers that are still joining`() {
         let address = PeerAddress("10.0.0.1:1")
         let name = NodeName("n1")
         let mine = Simulator.member(NodeName("me"), PeerAddress("10.0.0.0:1"), bootEpoch: 5)
@@ -264,19 +268,19 @@ import Vocabulary
         let cluster = Simulator(6, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.flags(.draining), on: 2)
+        cluster.sendEvent(.flags(.draining), on: 2)
         cluster.run(for: .seconds(1))
         for node in cluster.nodes {
             #expect(node.machine.members.first { $0.name == NodeName("n2") }?.flags == .draining)
         }
     }
 
-    @Test func `spreads what a member says of itself, its load with its signs of life`() {
+    @Test func `spreads a member's metadata, and its load with its heartbeats`() {
         let cluster = Simulator(6, seed: 11)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        cluster.tell(.load(MemberLoad(running: 3, slots: 8)), on: 2)
-        cluster.tell(.zoneData("2026b", missing: ["US/Pacific", "GB"]), on: 2)
+        cluster.sendEvent(.load(MemberLoad(running: 3, slots: 8)), on: 2)
+        cluster.sendEvent(.zoneData("2026b", missing: ["US/Pacific", "GB"]), on: 2)
         cluster.run(for: .seconds(6))
         for node in cluster.nodes {
             let seen = node.machine.members.first { $0.name == NodeName("n2") }
@@ -314,7 +318,7 @@ import Vocabulary
         #expect(trip.map { $0 > .microseconds(100) && $0 < .milliseconds(3) } == true)
     }
 
-    @Test func `complains about another process of the same name and does not flap`() {
+    @Test func `reports another process with the same name, and does not flap`() {
         let cluster = Simulator(4, seed: 12)
         let twin = Simulator.member(
             NodeName("n1"),
@@ -344,11 +348,15 @@ import Vocabulary
         #expect(cluster.bytes - bytes < 20 * 10 * 1_000)
     }
 
-    @Test func `is decided by the seed alone`() {
+    @Test func `is deterministic for a given seed`() {
         func trace(_ seed: UInt64) -> UInt64 {
             let cluster = Simulator(6, seed: seed)
             cluster.startAll()
-            cluster.weather = Weather(loss: 0.1, duplication: 0.05, latency: 100...20_000)
+            cluster.conditions = NetworkConditions(
+                loss: 0.1,
+                duplication: 0.05,
+                latency: 100...20_000
+            )
             for round in 0..<20 {
                 cluster.commit(on: round % 6)
                 cluster.run(for: .milliseconds(300))

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// One member of twenty that gets changes first, and the clock it lives by.
+/// The one member of twenty that gets changes first, and its clock.
 private struct Publisher {
     struct Sent {
         let frames: [Frame]
@@ -29,19 +29,19 @@ private struct Publisher {
             tuning: tuning,
             seed: 1
         )
-        hear(.start)
+        handleEvent(.start)
         for number in 1..<20 {
             let name = NodeName("n\(number)")
             let address = PeerAddress("10.0.0.\(number):1")
             let statement = Statement(Simulator.member(name, address, bootEpoch: 5), by: name)
-            hear(.packet([.statement(statement)], from: address))
+            handleEvent(.packet([.statement(statement)], from: address))
         }
         // Probes are not what this is about: nobody answers, and within this time nobody is failed.
         pass(.milliseconds(50))
         sent = []
     }
 
-    mutating func hear(_ event: GossipEvent) {
+    mutating func handleEvent(_ event: GossipEvent) {
         for action in machine.handle(event, at: now) {
             switch action {
             case .send(let frames, let address):
@@ -49,7 +49,7 @@ private struct Publisher {
             case .wake(let due): alarms.append(due)
             case .apply(let batches):
                 _ = list.apply(batches)
-                hear(.applied(.applied(list.position)))
+                handleEvent(.applied(.applied(list.position)))
             default: break
             }
         }
@@ -61,7 +61,7 @@ private struct Publisher {
         while let due = alarms.min(), due <= end {
             alarms.removeAll { $0 <= due }
             now = max(now, due)
-            hear(.wake)
+            handleEvent(.wake)
         }
         now = end
     }
@@ -71,7 +71,7 @@ private struct Publisher {
     mutating func publish(body: Int) -> ChangeBatch {
         let batch = list.next(body: body)
         _ = list.apply([batch])
-        hear(.published(batch))
+        handleEvent(.published(batch))
         return batch
     }
 
@@ -80,7 +80,7 @@ private struct Publisher {
         sent.filter { !$0.batches.isEmpty }
     }
 
-    /// The highest revision that each member has been told of, pushed or announced.
+    /// The highest revision that was pushed or announced to each member.
     var told: [PeerAddress: Revision] {
         var told: [PeerAddress: Revision] = [:]
         for packet in sent {
@@ -110,8 +110,8 @@ extension Publisher.Sent {
     }
 }
 
-/// What these are to catch: a lone change that waits, packets that do not fit,
-/// floods that are pushed one by one, and the end of a flood that nobody is told of.
+/// Guards against a single change that waits, oversized packets, bursts that are pushed one by one,
+/// and the end of a burst that is never announced.
 @Suite struct `Pushed changes` {
     @Test func `go out at once from a quiet member, to several others`() {
         var publisher = Publisher()
@@ -128,7 +128,7 @@ extension Publisher.Sent {
         #expect(!addresses.contains(PeerAddress("10.0.0.0:1")))
     }
 
-    @Test func `always go to whoever comes next by name, and to others by chance`() {
+    @Test func `always go to the next member by name, and to others at random`() {
         var publisher = Publisher()
         var others: Set<PeerAddress> = []
         for _ in 0..<20 {
@@ -143,7 +143,7 @@ extension Publisher.Sent {
     }
 
     @Test(arguments: [(10, 150), (100, 150), (1_000, 150), (30, 1_100), (40, 700), (3, 20_000)])
-    func `in a flood share packets that fit, and all of them are told of`(
+    func `in a burst are batched into packets, and all are announced`(
         count: Int,
         body: Int
     ) throws {
@@ -174,12 +174,12 @@ extension Publisher.Sent {
         let moments = Set(publisher.pushes.map(\.at)).count
         let span = Duration.microseconds(100) * count
         #expect(moments <= 2 + Int(span / publisher.tuning.pushWindow))
-        // Whoever was told anything later than all else was told of the last one.
+        // The member that got the latest message was sent the last revision.
         let head = publisher.list.position.revision
         #expect(publisher.told.values.count { $0 == head } >= 5)
     }
 
-    @Test func `share turns while they come without end, though their pace falters`() {
+    @Test func `are batched during a sustained burst, even if its rate varies`() {
         var publisher = Publisher()
         let count = 100
         for number in 0..<count {
@@ -190,7 +190,7 @@ extension Publisher.Sent {
         #expect(moments < count * 2 / 3)
     }
 
-    @Test func `are pushed again at once when the flood is over`() {
+    @Test func `are pushed at once again after the burst`() {
         var publisher = Publisher()
         for _ in 0..<500 { publisher.publish(body: 150) }
         publisher.pass(.milliseconds(500))
@@ -202,7 +202,7 @@ extension Publisher.Sent {
     }
 
     @Test(arguments: [1, 10, 300, 1_500])
-    func `are with everybody soon, however many come at once`(count: Int) {
+    func `reach every member soon, however many come at once`(count: Int) {
         let cluster = Simulator(20, seed: UInt64(count))
         cluster.startAll()
         cluster.run(for: .seconds(5))

@@ -6,12 +6,12 @@ import Vocabulary
 @testable import EtcdStore
 @testable import LockLease
 
-/// Users, passwords, certificates, and prefixes that somebody else or a later release has written.
+/// Users, passwords, certificates, and prefixes that another program or a later release wrote.
 @Suite(.tags(.integration), .serialized) struct `Access to etcd` {
     private func use(_ settings: EtcdSettings) async -> String {
         let store = EtcdLeaseStore(settings)
         do {
-            let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+            let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
             _ = try await store.renew(session)
             try await store.closeSession(session)
             return "used"
@@ -106,7 +106,7 @@ import Vocabulary
         #expect(named.contains("CommonName of client") && named.contains("without a common name"))
     }
 
-    @Test func `is refused to a store of a newer release, and to what is no store`() async throws {
+    @Test func `is refused for a store of a newer release, and for foreign data`() async throws {
         let settings = try EtcdServer.share().settings()
         let gateway = EtcdGateway(settings, callTimeout: .seconds(5))
         let key = StoreKeys(prefix: settings.prefix).identity
@@ -121,14 +121,14 @@ import Vocabulary
         #expect(await use(settings) == "used")
     }
 
-    @Test func `finds damage and says where`() async throws {
+    @Test func `detects corruption and reports where`() async throws {
         let settings = try EtcdServer.share().settings()
         let store = EtcdLeaseStore(settings)
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .any,
             uid: UID("uid"),
-            change: .put(body: [], policy: Bench.policy())
+            change: .put(body: [], policy: StoreFixture.policy())
         )
         _ = try await store.commit([edit], id: RequestID("1"), author: "ann")
         let gateway = EtcdGateway(settings, callTimeout: .seconds(5))

@@ -14,10 +14,10 @@ import Vocabulary
         body: [UInt8] = []
     ) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID("uid-\(name)"),
-            change: .put(body: body, policy: Bench.policy(.allow(limit: nil)))
+            change: .put(body: body, policy: StoreFixture.policy(.allow(limit: nil)))
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -50,7 +50,7 @@ import Vocabulary
                     mine = session
                 } else {
                     mine = try await store.openSession(
-                        Bench.node("\(name)-\(number)"),
+                        StoreFixture.node("\(name)-\(number)"),
                         term: .seconds(10)
                     )
                 }
@@ -85,9 +85,9 @@ import Vocabulary
         return grants
     }
 
-    @Test func `that is killed again and again loses no claim and makes none twice`() async throws {
+    @Test func `that is killed repeatedly loses no claim and duplicates none`() async throws {
         let server = try await EtcdServer()
-        let clock = ManualClock(at: Bench.start)
+        let clock = ManualClock(at: StoreFixture.start)
         var settings = server.settings()
         settings.clock = { clock.now }
         settings.callTimeout = .deadline
@@ -117,7 +117,7 @@ import Vocabulary
         #expect(try await stores[0].runs(filter).count == count)
     }
 
-    @Test func `that is away is told as such, and is used again once it was looked at`()
+    @Test func `that is down is reported as unavailable, and verified before it is used again`()
         async throws
     {
         let server = try await EtcdServer()
@@ -137,7 +137,7 @@ import Vocabulary
         #expect(try await store.object(job.key) == job)
     }
 
-    @Test func `that was taken back to an older state is refused`() async throws {
+    @Test func `that was restored to an older state is refused`() async throws {
         let server = try await EtcdServer()
         let store = EtcdLeaseStore(server.settings())
         let witnessed = WitnessedStore(store, witness: HistoryWitness())
@@ -152,7 +152,7 @@ import Vocabulary
         try FileManager.default.removeItem(atPath: data)
         try FileManager.default.moveItem(atPath: kept, toPath: data)
         try await server.start()
-        // The connection broke with the old server, and the first look is at an older history.
+        // The connection broke with the old server, and the first read finds an older history.
         try await requireEventually {
             await refusal { try await put(witnessed, id: "3") }.contains("until you accept")
         }
@@ -193,12 +193,12 @@ import Vocabulary
         #expect(try await store.count(moved: .timers) < timers.count)
     }
 
-    @Test func `that is full says so, and warns before`() async throws {
+    @Test func `that is full reports it, and warns beforehand`() async throws {
         let server = try await EtcdServer(flags: ["--quota-backend-bytes=8388608"])
         var settings = server.settings()
         settings.quotaBytes = 8 << 20
         let store = EtcdLeaseStore(settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         #expect(try await store.examine() == [])
         var error = ""
         var warnings: [Reason] = []
@@ -213,7 +213,7 @@ import Vocabulary
                 // etcd may carry out the write that fills it, and refuse only the next.
                 // After any unknown outcome, a member identifies the store before it goes on.
                 _ = try await store.identify()
-                #expect(try await store.object(Bench.key("job-\(number)")) != nil)
+                #expect(try await store.object(StoreFixture.key("job-\(number)")) != nil)
             }
         }
         #expect(error.contains("database space exceeded"))
@@ -224,7 +224,7 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) }.contains("full"))
     }
 
-    @Test func `takes no commit that is larger than its requests may be, and all else after it`()
+    @Test func `refuses a commit above its request limit, and accepts later ones`()
         async throws
     {
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
@@ -236,7 +236,7 @@ import Vocabulary
         #expect(try await put(store, id: "2").version == Version(1))
     }
 
-    @Test func `takes hundreds of jobs in one commit, and gives them back page by page`()
+    @Test func `commits hundreds of jobs at once, and lists them page by page`()
         async throws
     {
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
@@ -244,14 +244,14 @@ import Vocabulary
             (0..<600).map { number in
                 let name = "job-\(1_000 + number)"
                 return ObjectEdit(
-                    key: Bench.key(name),
+                    key: StoreFixture.key(name),
                     expecting: .any,
                     uid: UID("uid-\(name)"),
                     change: change(name)
                 )
             }
         }
-        let made = edits { .put(body: Array($0.utf8), policy: Bench.policy()) }
+        let made = edits { .put(body: Array($0.utf8), policy: StoreFixture.policy()) }
         let batch = try await store.commit(made, id: RequestID("1"), author: "ann")
         #expect(batch.records.count == 600)
         #expect(try await store.snapshot(after: nil, limit: 10_000).records == batch.records)
@@ -265,7 +265,7 @@ import Vocabulary
 
     // MARK: Others
 
-    @Test func `of another cluster is told from the one before`() async throws {
+    @Test func `of another cluster is distinguished from the previous one`() async throws {
         let one = try await EtcdServer()
         let two = try await EtcdServer()
         var settings = one.settings()
@@ -309,8 +309,7 @@ import Vocabulary
 
     // MARK: Pulses
 
-    @Test func `tells at once when something moves, and in the end when nothing does`() async throws
-    {
+    @Test func `notifies at once of a change, and times out without one`() async throws {
         let settings = try EtcdServer.share().settings()
         let (store, other) = (EtcdLeaseStore(settings), EtcdLeaseStore(settings))
         _ = try await put(store)

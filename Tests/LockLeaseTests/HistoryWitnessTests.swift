@@ -3,9 +3,9 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// A store that is taken back to what it was, as a restored file or a lost tail would.
-@Suite struct `A store that went back` {
-    let clock = ManualClock(at: Bench.start)
+/// A store that is rolled back, as by a restored file or a lost tail.
+@Suite struct `A store that was rolled back` {
+    let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
     let witness = HistoryWitness()
     let store: WitnessedStore
@@ -18,10 +18,10 @@ import Vocabulary
 
     private func put(_ name: String, id: String) async throws -> ObjectRecord {
         let edit = ObjectEdit(
-            key: Bench.key(name),
+            key: StoreFixture.key(name),
             expecting: .any,
             uid: UID(name),
-            change: .put(body: [], policy: Bench.policy())
+            change: .put(body: [], policy: StoreFixture.policy())
         )
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
@@ -31,11 +31,11 @@ import Vocabulary
             job: job.uid,
             revision: job.revision,
             subject: .scheduledTimes(
-                from: Bench.start,
-                to: Bench.at(seconds),
+                from: StoreFixture.start,
+                to: StoreFixture.at(seconds),
                 runs: [
                     PlannedRun(
-                        scheduledTime: Bench.at(seconds),
+                        scheduledTime: StoreFixture.at(seconds),
                         run: RunID("run-\(seconds)"),
                         cause: .schedule
                     )
@@ -45,9 +45,9 @@ import Vocabulary
         )
     }
 
-    @Test func `claims nothing again, though only claims were forgotten`() async throws {
+    @Test func `allows no repeated claim, even if only claims were lost`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
@@ -72,9 +72,9 @@ import Vocabulary
         #expect(try await store.object(job.key) == job)
     }
 
-    @Test func `is not suspected because a claim that was answered is sent again`() async throws {
+    @Test func `is not suspected when an answered claim is resent`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
         _ = try await store.renew(session)
         for _ in 1...3 {
@@ -87,27 +87,27 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) } == nil)
     }
 
-    @Test func `is noticed though nothing but its very last claim was forgotten`() async throws {
+    @Test func `is detected even if only its last claim was lost`() async throws {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
         _ = try await store.claim(session, id: RequestID("2"), items: [item])
         await model.restore(backup)
-        // The renewal is a write as well, but must not make up for the one that is gone.
+        // The renewal is a write as well, but must not hide the one that was lost.
         guard case .historyRegressed = await refusal({ try await store.renew(session) }) else {
             Issue.record("the claim was forgotten and nobody noticed")
             return
         }
     }
 
-    @Test func `is no alarm when a claim was sent twice, because its answer was lost`()
+    @Test func `is not suspected when a claim is resent after a lost response`()
         async throws
     {
         let job = try await put("job", id: "1")
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
         await model.loseNextClaimResponse()
@@ -132,8 +132,8 @@ import Vocabulary
     }
 
     /// Restores the store, which a renewal finds out.
-    private func beFoundOut() async throws {
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+    private func restoreAndDetect() async throws {
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
         _ = try await store.renew(session)
         _ = try await store.renew(session)
@@ -141,28 +141,28 @@ import Vocabulary
         #expect(await refusal { try await store.renew(session) } != nil)
     }
 
-    @Test func `and was found out by a renewal works again once anybody has accepted it`()
+    @Test func `and detected by a renewal works again once any member accepts it`()
         async throws
     {
-        try await beFoundOut()
+        try await restoreAndDetect()
         #expect(await refusal { try await put("job", id: "1") } != nil)
         _ = try await WitnessedStore(model, witness: HistoryWitness()).acceptHistory()
         _ = try await put("job", id: "2")
     }
 
-    @Test func `and has counted past what was seen works again only once it is accepted`()
+    @Test func `and has advanced past the last seen position still has to be accepted`()
         async throws
     {
-        try await beFoundOut()
+        try await restoreAndDetect()
         let other = WitnessedStore(model, witness: HistoryWitness())
-        let theirs = try await other.openSession(Bench.node("b"), term: .seconds(10))
+        let theirs = try await other.openSession(StoreFixture.node("b"), term: .seconds(10))
         for _ in 0..<5 { _ = try await other.renew(theirs) }
         #expect(await refusal { try await put("job", id: "1") } != nil)
         _ = try await other.acceptHistory()
         _ = try await put("job", id: "2")
     }
 
-    @Test func `is noticed by a witness that was restarted`() async throws {
+    @Test func `is detected by a witness that was restarted`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/history"
         let first = WitnessedStore(model, witness: HistoryWitness(path: path))
@@ -172,7 +172,7 @@ import Vocabulary
         await model.restore(backup)
         let second = WitnessedStore(model, witness: HistoryWitness(path: path))
         let error = await refusal {
-            try await second.openSession(Bench.node("a"), term: .seconds(10))
+            try await second.openSession(StoreFixture.node("a"), term: .seconds(10))
         }
         guard case .historyRegressed = error else {
             Issue.record("\(String(describing: error))")
@@ -180,16 +180,16 @@ import Vocabulary
         }
     }
 
-    @Test func `is told from another store altogether`() async throws {
+    @Test func `is distinguished from an entirely different store`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/history"
         _ = try await WitnessedStore(model, witness: HistoryWitness(path: path)).identify()
-        let stranger = InMemoryLeaseStore(id: "stranger") { Bench.start }
+        let stranger = InMemoryLeaseStore(id: "stranger") { StoreFixture.start }
         let second = WitnessedStore(stranger, witness: HistoryWitness(path: path))
         for attempt in ["use", "accept"] {
             let error = await refusal {
                 if attempt == "use" {
-                    _ = try await second.openSession(Bench.node("a"), term: .seconds(10))
+                    _ = try await second.openSession(StoreFixture.node("a"), term: .seconds(10))
                 } else {
                     _ = try await second.acceptHistory()
                 }
@@ -212,7 +212,7 @@ import Vocabulary
     }
 }
 
-@Suite struct `A mark of history` {
+@Suite struct `A history mark` {
     let mark = HistoryCheckpoint(
         storeID: "s",
         revision: Revision(epoch: 2, sequence: 9),
@@ -227,13 +227,13 @@ import Vocabulary
         )
     }
 
-    @Test func `lets pass what went on, and what began a later epoch`() {
+    @Test func `accepts a history that has advanced or begun a later epoch`() {
         for later in [mark, mark(2, 9, 51), mark(2, 10, 51), mark(3, 1, 2)] {
             #expect(throws: Never.self) { try mark.check(later) }
         }
     }
 
-    @Test func `refuses a list or a count that went back, and an older epoch`() {
+    @Test func `refuses a lower revision or write count, and an older epoch`() {
         for earlier in [mark(2, 8, 51), mark(2, 9, 49), mark(1, 30, 90)] {
             #expect(throws: StoreError.historyRegressed(seen: mark, found: earlier)) {
                 try mark.check(earlier)
@@ -241,7 +241,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is read back from its text, and from nothing else`() {
+    @Test func `round-trips through its text, and rejects other text`() {
         #expect(HistoryCheckpoint("s 2.9 50\n") == mark)
         #expect(mark.description == "s 2.9 50")
         for text in ["", "s", "s 2 50", "s 2.9", "s 2.9 50 1", "s 2.9 many"] {

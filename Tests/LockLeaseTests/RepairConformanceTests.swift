@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a repair that works on another instant, or runs what it should not.
+/// Guards against a repair that works on another instant, or runs what it should not.
 @Suite struct `A repair` {
     private let line: [String: Value] = [
         "a": [:], "b": ["after": "a"],
@@ -15,24 +15,26 @@ import Vocabulary
     func `of a job without a chain is the next attempt of its instant`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:]])
+        let flow = try await FlowFixture(backEnd, ["a": [:]])
         try await flow.end(flow.tick("a"), as: .failed)
         try await flow.end(flow.tick("a", minute: 2))
         #expect(try await flow.rerun("a").attempt == 2)
         #expect(try await flow.rerun("a").refusal == .inProgress("a"))
         let again = try await flow.take()
         #expect(
-            again.map(\.key) == [RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60), attempt: 2)]
+            again.map(\.key) == [
+                RunKey(job: UID("uid-a"), scheduledTime: StoreFixture.at(60), attempt: 2)
+            ]
         )
         try await flow.end(again)
         #expect(try await flow.rerun("a").refusal == .alreadySucceeded)
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is asked again runs what follows, and not what went before`(
+    func `that is repeated runs the later jobs, not the earlier ones`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, line)
+        var flow = try await FlowFixture(backEnd, line)
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take(), ["rows": "1"])
@@ -45,33 +47,33 @@ import Vocabulary
         try await flow.end(flow.take(), ["rows": "2"])
         let again = try await flow.take()
         #expect(again.map(\.inputs) == [["after.b.rows": "2"]])
-        #expect(again.map(\.key.scheduledTime) == [Bench.at(60)])
+        #expect(again.map(\.key.scheduledTime) == [StoreFixture.at(60)])
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is planned changes nothing`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+    func `in a dry run changes nothing`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
-        let order = FlowOrder.rerun(.init(UID("uid-a"), Bench.at(60), .failure, by: "ann"))
-        let plan = try await flow.bench.other.applyFlowOrder(.dryRun(order), posting: [])
+        let order = FlowOrder.rerun(.init(UID("uid-a"), StoreFixture.at(60), .failure, by: "ann"))
+        let plan = try await flow.fixture.other.applyFlowOrder(.dryRun(order), posting: [])
         #expect(try await flow.due() == [])
-        #expect(try await flow.bench.other.applyFlowOrder(order, posting: []) == plan)
+        #expect(try await flow.fixture.other.applyFlowOrder(order, posting: []) == plan)
         #expect(try await flow.due() == ["a"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `starts no step whose parent has failed`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
         #expect(try await flow.rerun("b", .always).refusal == .upstreamNotMet)
         #expect(try await flow.due() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `by hand is recorded once, and hands on only the person's results`(
+    func `by hand is recorded once, and passes on only the results that the user gave`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, line)
+        var flow = try await FlowFixture(backEnd, line)
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         let open = try await flow.take()
@@ -87,7 +89,7 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `that skips a step starts only what waits for any end`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "tidy": ["after": ["a": "ended"]]]
         )
@@ -98,10 +100,10 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `runs the parts that have failed, and all if it is asked again`(
+    func `runs the failed shards, and all shards if it is repeated`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": ["shards": 3]])
+        let flow = try await FlowFixture(backEnd, ["a": ["shards": 3]])
         try await flow.tick("a")
         let parts = try await flow.take()
         try await flow.end(parts.prefix(1), as: .failed)
@@ -113,10 +115,10 @@ import Vocabulary
         #expect(try await flow.take().map(\.key.shard.description) == ["1/3", "2/3", "3/3"])
     }
 
-    @Test func `of an instant whose steps are forgotten has the results of its records`()
+    @Test func `of a time whose steps were pruned uses the results in its run records`()
         async throws
     {
-        var flow = try await FlowBench(.sqlite, line)
+        var flow = try await FlowFixture(.sqlite, line)
         flow.snapshot.needsInputs = true
         for minute: Int64 in 1...103 {
             try await flow.end(flow.tick("a", minute: minute))
@@ -128,8 +130,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes on behind a job that was added since`(_ backEnd: BackEnd) async throws {
-        var flow = try await FlowBench(backEnd, ["a": [:], "c": ["after": "a"]])
+    func `continues through a job that was added later`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowFixture(backEnd, ["a": [:], "c": ["after": "a"]])
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take())
         try await flow.put(["a": [:], "b": ["after": "a"], "c": ["after": "b"]])
@@ -142,46 +144,46 @@ import Vocabulary
     func `by a backfill leaves out an instant whose followers still run`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(backEnd, line)
+        let flow = try await FlowFixture(backEnd, line)
         try await flow.end(flow.tick("a"))
         try await flow.take()
         for isPlan in [true, false] {
             let order = BackfillOrder(
-                job: Bench.key("a"),
-                scheduledTimes: [Bench.at(60)],
+                job: StoreFixture.key("a"),
+                scheduledTimes: [StoreFixture.at(60)],
                 isRerun: true,
                 isDryRun: isPlan
             )
-            let verdicts = try await flow.bench.other.backfill(
+            let verdicts = try await flow.fixture.other.backfill(
                 order,
-                id: flow.bench.request(),
+                id: flow.fixture.request(),
                 author: "ann"
             )
             #expect(verdicts == [.isInProgress])
         }
     }
 
-    @Test func `of an instant whose steps are forgotten runs only its failed part`() async throws {
-        let flow = try await FlowBench(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
+    @Test func `of a time whose steps were pruned runs only its failed shard`() async throws {
+        let flow = try await FlowFixture(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
         for minute: Int64 in 1...102 {
             try await flow.tick("a", minute: minute)
             let parts = try await flow.take()
             try await flow.end(parts.prefix(1), as: .failed)
             try await flow.end(parts.suffix(1))
         }
-        let key = RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60))
-        #expect(try await flow.bench.store.steps(of: [key]) == [nil])
-        #expect(try await flow.bench.store.shardedStep(of: key)?.shards.failed == [1])
+        let key = RunKey(job: UID("uid-a"), scheduledTime: StoreFixture.at(60))
+        #expect(try await flow.fixture.store.steps(of: [key]) == [nil])
+        #expect(try await flow.fixture.store.shardedStep(of: key)?.shards.failed == [1])
         _ = try await flow.rerun("a")
         #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `is followed by the job that was tidying up after the failure`(
+    func `is followed by the job that was cleaning up after the failure`(
         _ backEnd: BackEnd,
         hasBegun: Bool
     ) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+        let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = hasBegun ? try await flow.take() : []
         _ = try await flow.rerun("a")
@@ -193,8 +195,8 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is killed lets no follower go again`(_ backEnd: BackEnd) async throws {
-        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+    func `that is killed restarts no follower`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.tick("a"), as: .failed)
         let tidying = try await flow.take()
         _ = try await flow.rerun("a")

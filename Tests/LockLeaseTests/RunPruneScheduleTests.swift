@@ -11,7 +11,7 @@ import Vocabulary
         Array(jobs.filter { $0 > last ?? "" }.prefix(RunPruneSchedule.slice))
     }
 
-    @Test func `all jobs have their turn, and those that ran have it every time`() {
+    @Test func `all jobs are pruned in turn, and those that ran are pruned every round`() {
         let jobs = (0..<5_000).map { "job-\($0 + 10_000)" }
         var upkeep = RunPruneSchedule()
         var seen: Set<String> = []
@@ -30,25 +30,25 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
-        let (bench, job) = try await past(
+    func `a long history is pruned across pages`(_ backEnd: BackEnd) async throws {
+        let (fixture, job) = try await past(
             of: 2 * RunPruneSchedule.pageSize + 100,
             keeping: 600,
             in: backEnd
         )
-        _ = try await bench.store.prune(StoreRetention())
-        #expect(try await seconds(of: job, in: bench) == Array((501...1_100).reversed()))
+        _ = try await fixture.store.prune(StoreRetention())
+        #expect(try await seconds(of: job, in: fixture) == Array((501...1_100).reversed()))
     }
 
-    @Test func `other calls get on while a long past is trimmed`() async throws {
-        let (bench, job) = try await past(
+    @Test func `other calls proceed while a long history is pruned`() async throws {
+        let (fixture, job) = try await past(
             of: 12 * RunPruneSchedule.pageSize,
             keeping: 1,
             in: .sqlite
         )
-        async let pruned = bench.store.prune(StoreRetention())
+        async let pruned = fixture.store.prune(StoreRetention())
         var counts: Set<Int> = []
-        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: bench).count) }
+        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: fixture).count) }
         #expect(try await pruned == 12 * RunPruneSchedule.pageSize - 1)
         #expect(counts.count > 2, "it was seen only before and after")
     }
@@ -57,7 +57,7 @@ import Vocabulary
         SQLiteLeaseStore.activeJobs, "DELETE FROM cursor WHERE deleted_at<? AND open=0",
         "DELETE FROM object WHERE deleted=1 AND updated_at<?", "DELETE FROM skip WHERE at<?",
     ])
-    func `upkeep finds its rows without reading all others`(sql: String) async throws {
+    func `maintenance finds its rows without a full scan`(sql: String) async throws {
         let folder = try TemporaryFolder()
         await (try SQLiteLeaseStore(path: folder.path + "/store.db")).shutDown()
         let plan = try Connection(path: folder.path + "/store.db")
@@ -70,13 +70,13 @@ import Vocabulary
         of count: Int,
         keeping keep: Int,
         in backEnd: BackEnd
-    ) async throws -> (Bench, UID) {
-        let bench = try Bench(backEnd)
-        let job = try await bench.put(policy: Bench.policy(keep: keep))
+    ) async throws -> (StoreFixture, UID) {
+        let fixture = try StoreFixture(backEnd)
+        let job = try await fixture.put(policy: StoreFixture.policy(keep: keep))
         let runs = (1...count).map { second in
             var run = RunRecord(
-                id: RunID(bench.fresh("run-")),
-                key: RunKey(job: job.uid, scheduledTime: Bench.at(Int64(second))),
+                id: RunID(fixture.fresh("run-")),
+                key: RunKey(job: job.uid, scheduledTime: StoreFixture.at(Int64(second))),
                 name: job.key,
                 cause: .schedule,
                 fence: FencingToken(Int64(second)),
@@ -84,24 +84,24 @@ import Vocabulary
                 node: NodeName("a"),
                 session: SessionID(1),
                 state: .succeeded,
-                claimedAt: Bench.start
+                claimedAt: StoreFixture.start
             )
-            run.finishedAt = Bench.start
+            run.finishedAt = StoreFixture.start
             return RunEvent.ended(run)
         }
-        try await bench.store.restore(past: runs)
-        return (bench, job.uid)
+        try await fixture.store.restore(past: runs)
+        return (fixture, job.uid)
     }
 
-    private func seconds(of job: UID, in bench: Bench) async throws -> [Int] {
+    private func seconds(of job: UID, in fixture: StoreFixture) async throws -> [Int] {
         var filter = RunFilter()
         (filter.job, filter.limit) = (job, 10_000)
-        return try await bench.store.runs(filter).map {
-            Int($0.key.scheduledTime.unixSeconds - Bench.start.unixSeconds)
+        return try await fixture.store.runs(filter).map {
+            Int($0.key.scheduledTime.unixSeconds - StoreFixture.start.unixSeconds)
         }
     }
 
-    @Test func `runs are new since the last look`() {
+    @Test func `runs count as new since the last check`() {
         var upkeep = RunPruneSchedule()
         let start = Instant(unixSeconds: 1_000_000)
         #expect(upkeep.begin(at: start) == Instant(unixSeconds: 996_400))

@@ -17,19 +17,19 @@ import Vocabulary
     }
 
     @Test func `keeps everything over a restart`() async throws {
-        let bench = try Bench(.sqlite)
+        let fixture = try StoreFixture(.sqlite)
         let first = try SQLiteLeaseStore(path: path)
         let edit = ObjectEdit(
-            key: Bench.key("job"),
+            key: StoreFixture.key("job"),
             expecting: .absent,
             uid: UID("uid"),
-            change: .put(body: [1, 2], policy: Bench.policy())
+            change: .put(body: [1, 2], policy: StoreFixture.policy())
         )
-        let batch = try await first.commit([edit], id: bench.request(), author: "ann")
+        let batch = try await first.commit([edit], id: fixture.request(), author: "ann")
         let identity = try await first.identify()
         await first.shutDown()
         let second = try SQLiteLeaseStore(path: path)
-        #expect(try await second.object(Bench.key("job")) == batch.records[0])
+        #expect(try await second.object(StoreFixture.key("job")) == batch.records[0])
         #expect(try await second.identify().id == identity.id)
         #expect(try await second.identify().writes == identity.writes)
         await #expect(throws: StoreError.unavailable("this store has been shut down")) {
@@ -38,28 +38,31 @@ import Vocabulary
     }
 
     @Test func `counts a renewal and a claim as one write each`() async throws {
-        let bench = try Bench(.sqlite)
-        let (job, session) = (try await bench.put(), try await bench.session())
-        let before = try await bench.store.identify().writes
-        #expect(try await bench.store.renew(session).writes == before + 1)
-        _ = try await bench.run(session, job)
-        #expect(try await bench.store.identify().writes == before + 2)
-        #expect(try await bench.store.renew(session).writes == before + 3)
+        let fixture = try StoreFixture(.sqlite)
+        let (job, session) = (try await fixture.put(), try await fixture.session())
+        let before = try await fixture.store.identify().writes
+        #expect(try await fixture.store.renew(session).writes == before + 1)
+        _ = try await fixture.run(session, job)
+        #expect(try await fixture.store.identify().writes == before + 2)
+        #expect(try await fixture.store.renew(session).writes == before + 3)
     }
 
-    @Test func `counts the beats of sessions that are pruned, too`() async throws {
-        let bench = try Bench(.sqlite)
-        let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        for _ in 0..<50 { _ = try await bench.store.renew(session) }
-        try await bench.store.closeSession(session)
-        let before = try await bench.store.identify().writes
-        bench.clock.advance(by: .seconds(2 * 3_600))
-        #expect(try await bench.store.prune(StoreRetention()) == 1)
-        #expect(try await bench.store.identify().writes > before)
+    @Test func `also counts the heartbeats of pruned sessions`() async throws {
+        let fixture = try StoreFixture(.sqlite)
+        let session = try await fixture.store.openSession(
+            StoreFixture.node("a"),
+            term: .seconds(10)
+        )
+        for _ in 0..<50 { _ = try await fixture.store.renew(session) }
+        try await fixture.store.closeSession(session)
+        let before = try await fixture.store.identify().writes
+        fixture.clock.advance(by: .seconds(2 * 3_600))
+        #expect(try await fixture.store.prune(StoreRetention()) == 1)
+        #expect(try await fixture.store.identify().writes > before)
     }
 
     @Test func `remembers requests for as long as it must, and not much longer`() async throws {
-        let clock = ManualClock(at: Bench.at(0))
+        let clock = ManualClock(at: StoreFixture.at(0))
         var settings = SQLiteStoreSettings()
         settings.clock = { clock.now }
         settings.requestRetention = .seconds(160)
@@ -69,10 +72,10 @@ import Vocabulary
         for round in 1...1_000 {
             clock.advance(by: .seconds(1))
             let edit = ObjectEdit(
-                key: Bench.key("job"),
+                key: StoreFixture.key("job"),
                 expecting: .any,
                 uid: UID("uid"),
-                change: .put(body: [], policy: Bench.policy())
+                change: .put(body: [], policy: StoreFixture.policy())
             )
             _ = try await store.commit([edit], id: RequestID("\(round)"), author: "ann")
             let kept = try count()[0]
@@ -80,7 +83,8 @@ import Vocabulary
         }
     }
 
-    @Test func `is made by one of several that come at once, and known by the others`() async throws
+    @Test func `is created by one of several concurrent processes, and opened by the rest`()
+        async throws
     {
         for round in 0..<100 {
             let path = "\(folder.path)/\(round).db"
@@ -94,7 +98,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is not made by who only looks at it`() async throws {
+    @Test func `is not created by a process that only inspects it`() async throws {
         #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         #expect(!FileManager.default.fileExists(atPath: path))
         // As a copy without its write-ahead log is: a file of one empty page.
@@ -144,7 +148,7 @@ import Vocabulary
         ) { try SQLiteLeaseStore(path: path) }
     }
 
-    @Test func `of an older release is brought up to this one's`() async throws {
+    @Test func `of an older release is migrated`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 3)
         let before = try await store.identify()
@@ -161,7 +165,7 @@ import Vocabulary
         #expect(found == [[3, 1]])
     }
 
-    @Test func `without room for this release's tables says so in a line, and opens later`()
+    @Test func `without space for the migration gives a one-line error, and opens later`()
         async throws
     {
         let store = try SQLiteLeaseStore(path: path)
@@ -179,7 +183,7 @@ import Vocabulary
         #expect(try await again.snapshot(after: nil, limit: 9).records.count == 1)
     }
 
-    @Test func `is refused if it is damaged, or found so later if it is large`() async throws {
+    @Test func `is refused if it is corrupt, or detected later if it is large`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 300)
         await store.shutDown()
@@ -204,11 +208,11 @@ import Vocabulary
         guard case .corrupt = later else { throw Missing(what: "corrupt in \(later as Any)") }
     }
 
-    @Test func `that is full loses nothing and takes nothing by halves`() async throws {
+    @Test func `that is full loses nothing and writes nothing partially`() async throws {
         var settings = SQLiteStoreSettings()
         settings.pageLimit = 80
         let store = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let error = await #expect(throws: StoreError.self) {
             try await fill(store, objects: 1_000)
         }
@@ -225,11 +229,11 @@ import Vocabulary
     }
 
     @Test
-    func `that somebody holds is unavailable for now, and says who`() async throws {
+    func `that is locked is temporarily unavailable, and names the lock holder`() async throws {
         var settings = SQLiteStoreSettings()
         settings.lockTimeout = .milliseconds(30)
         let store = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let holder = try FileLock(path: path + ".wlock")
         #expect(try holder.tryLock())
         let why = "store locked by pid \(ProcessInfo.processInfo.processIdentifier)"
@@ -250,7 +254,7 @@ import Vocabulary
         try await fill(patient, objects: 1)
     }
 
-    @Test func `keeps its log short`() async throws {
+    @Test func `keeps its write-ahead log short`() async throws {
         var settings = SQLiteStoreSettings()
         settings.checkpointBytes = 100_000
         let store = try SQLiteLeaseStore(path: path, settings: settings)
@@ -259,11 +263,11 @@ import Vocabulary
         #expect(log < 400_000)
     }
 
-    @Test func `tells a session of another boot as gone`() async throws {
+    @Test func `reports a session from another boot as gone`() async throws {
         var settings = SQLiteStoreSettings()
         settings.bootID = "boot-1"
         let before = try SQLiteLeaseStore(path: path, settings: settings)
-        _ = try await before.openSession(Bench.node("a"), term: .seconds(10))
+        _ = try await before.openSession(StoreFixture.node("a"), term: .seconds(10))
         settings.bootID = "boot-2"
         let after = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await after.sessions().map(\.isGone) == [true])
@@ -276,7 +280,7 @@ import Vocabulary
         var settings = SQLiteStoreSettings()
         settings.bootID = "boot-1"
         let dying = try SQLiteLeaseStore(path: path, settings: settings)
-        let session = try await dying.openSession(Bench.node("a"), term: .seconds(10))
+        let session = try await dying.openSession(StoreFixture.node("a"), term: .seconds(10))
         let term = HoldDeadline(
             ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
         )
@@ -324,7 +328,7 @@ import Vocabulary
         ("u:secret@h/db", "has no scheme"),
         ("mysql://u:secret@h/db", "mysql:// is not a supported store type"),
     ])
-    func `that is none says what to write`(text: String, reason: String) throws {
+    func `that is invalid says what to write instead`(text: String, reason: String) throws {
         let error = try #require(throws: StoreError.self) { try StoreURL(text) }
         #expect(error.description.contains(reason))
         let advice = text.hasPrefix("sqlite:") ? "Use a URL such as " : "Write ";

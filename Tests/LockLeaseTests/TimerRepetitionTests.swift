@@ -5,11 +5,11 @@ import Vocabulary
 
 @Suite struct `A cancel that is sent again` {
     @Test(arguments: BackEnd.allCases, [false, true])
-    func `gets its first answer and spares the replacement`(
+    func `gets its first response and leaves the replacement intact`(
         _ backEnd: BackEnd,
         hasStarted: Bool
     ) async throws {
-        let timers = try await TimerBench(backEnd)
+        let timers = try await TimerFixture(backEnd)
         var change = TimerChange(.cancel, TimerKey("k"))
         change.requestToken = 0xC1
         let cancel = TimerOrder.Action.change([change], revision: timers.revision, capacity: .max)

@@ -2,7 +2,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// What these are to catch: a value that is lost or changed between two steps without a word.
+/// Guards against a value that is silently lost or changed between two steps.
 @Suite struct `A value in a chain` {
     private func reading(_ names: String..., more: Value = [:]) -> Value {
         let variables = zip(0..., names).map { ("V\($0)", Value.string("{{after.a.\($1)}}")) }
@@ -11,11 +11,11 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that a start was given reaches those who declare it, and its retry`(
+    func `that was given to a start reaches the jobs that declare it, and its retry`(
         _ backEnd: BackEnd
     ) async throws {
         let day: Value = ["parameters": ["day": ["default": "all"]]]
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": day, "b": ["after": "a"], "c": day.with(["after": "b"])]
         )
@@ -23,9 +23,9 @@ import Vocabulary
         var parameter = JobParameter()
         parameter.defaultValue = "all"
         let given = [InputName.parameter("day"): "monday"]
-        let start = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        let start = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "ann",
             inputs: given,
             posting: []
@@ -38,7 +38,7 @@ import Vocabulary
             try await flow.end(grants, as: state)
         }
         let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
-        _ = try await flow.bench.other.applyFlowOrder(.rerun(order), posting: [])
+        _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         seen += try await flow.take().map(\.inputs)
         #expect(seen == [given, [:], given, given])
         #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
@@ -46,10 +46,10 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that is too much is named in its run and to the follower`(
+    func `that is too large is reported in its run and to the follower`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowBench(backEnd, ["a": [:], "b": reading("r1", "r5")])
+        var flow = try await FlowFixture(backEnd, ["a": [:], "b": reading("r1", "r5")])
         flow.snapshot.needsInputs = true
         let long = String(repeating: "x", count: 900)
         let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
@@ -60,11 +60,11 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [[0, 1, 2], [2, 0, 1]])
-    func `of parts is the highest part's, or all in their order`(
+    func `of shards is that of the highest shard, or all of them in order`(
         _ backEnd: BackEnd,
         order: [Int]
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": ["shards": 3], "b": reading("rows", "parts.rows")]
         )
@@ -76,8 +76,11 @@ import Vocabulary
         #expect(try await flow.take().map(\.inputs) == [wanted])
     }
 
-    @Test func `of all parts is withheld as a whole when it is too long`() async throws {
-        var flow = try await FlowBench(.sqlite, ["a": ["shards": 30], "b": reading("parts.rows")])
+    @Test func `of all shards is withheld as a whole when it is too long`() async throws {
+        var flow = try await FlowFixture(
+            .sqlite,
+            ["a": ["shards": 30], "b": reading("parts.rows")]
+        )
         flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
@@ -86,13 +89,13 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [16, 120])
-    func `of all parts is withheld where its copies would not fit into one commit`(
+    func `of all shards is withheld if its copies would not fit into one commit`(
         _ backEnd: BackEnd,
         readers: Int
     ) async throws {
         var jobs: [String: Value] = ["a": ["shards": 16]]
         for number in 1...readers { jobs["b\(number)"] = reading("parts.rows") }
-        var flow = try await FlowBench(backEnd, jobs)
+        var flow = try await FlowFixture(backEnd, jobs)
         flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
@@ -102,11 +105,11 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `of a failed part gives way to its retry, or to a person's`(
+    func `of a failed shard is replaced by that of its retry, or by a user's`(
         _ backEnd: BackEnd,
         isByHand: Bool
     ) async throws {
-        var flow = try await FlowBench(
+        var flow = try await FlowFixture(
             backEnd,
             ["a": ["shards": 3], "b": reading("parts.rows", "half")]
         )
@@ -126,52 +129,54 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that a start was given goes on behind a mark in a killed chain`(
+    func `that was given to a start is passed on after a mark in a killed chain`(
         _ backEnd: BackEnd
     ) async throws {
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             backEnd,
             ["a": [:], "b": ["after": "a"], "c": ["after": "b"]]
         )
-        let start = try await flow.bench.store.addManualStart(
-            Bench.key("a"),
-            id: flow.bench.request(),
+        let start = try await flow.fixture.store.addManualStart(
+            StoreFixture.key("a"),
+            id: flow.fixture.request(),
             author: "ann",
             inputs: [InputName.parameter("day"): "monday"],
             posting: []
         )
         let instant = start.key.scheduledTime
         let open = try await flow.take()
-        _ = try await flow.bench.other.applyFlowOrder(
+        _ = try await flow.fixture.other.applyFlowOrder(
             .kill(UID("uid-a"), instant, by: "ann"),
             posting: []
         )
         try await flow.end(open, as: .killed)
         let mark = FlowOrder.Mark(UID("uid-b"), instant, as: .succeeded, RunID("M"), by: "ann")
-        _ = try await flow.bench.other.applyFlowOrder(.mark(mark), posting: [])
+        _ = try await flow.fixture.other.applyFlowOrder(.mark(mark), posting: [])
         try await flow.take()
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }
 
     @Test func `of many lost runs does not keep etcd from taking them over`() async throws {
         let names = (0..<50).map { "job\($0)" }
-        let flow = try await FlowBench(
+        let flow = try await FlowFixture(
             .etcd,
             Dictionary(uniqueKeysWithValues: names.map { ($0, ["parameters": ["p": [:]]]) })
         )
         let inputs = [InputName.parameter("p"): String(repeating: "x", count: 20_000)]
         for name in names {
-            _ = try await flow.bench.store.addManualStart(
-                Bench.key(name),
-                id: flow.bench.request(),
+            _ = try await flow.fixture.store.addManualStart(
+                StoreFixture.key(name),
+                id: flow.fixture.request(),
                 author: "ann",
                 inputs: inputs,
                 posting: []
             )
             try await flow.take()
         }
-        try await flow.bench.expire(flow.session)
-        let heir = try await flow.bench.session("heir")
-        #expect(try await flow.bench.other.takeOver(flow.session, by: heir, limit: 100).count == 50)
+        try await flow.fixture.expire(flow.session)
+        let heir = try await flow.fixture.session("heir")
+        #expect(
+            try await flow.fixture.other.takeOver(flow.session, by: heir, limit: 100).count == 50
+        )
     }
 }

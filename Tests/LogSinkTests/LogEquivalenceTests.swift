@@ -8,7 +8,9 @@ import Vocabulary
 
 @Suite struct LogEquivalenceTests {
     @Test(.tags(.randomized), arguments: BackEnd.real)
-    func `random calls answer the same as in memory`(_ backEnd: BackEnd) async throws {
+    func `random calls return the same results as the in-memory sink`(
+        _ backEnd: BackEnd
+    ) async throws {
         for seed: UInt64 in 1...8 {
             let folder = try TemporaryFolder()
             let clock = TestClock()
@@ -27,7 +29,7 @@ import Vocabulary
     }
 }
 
-/// One call, and what it answers in words.
+/// One call, and its result as text.
 private enum RandomCall {
     case open(RunID, UID, Retention)
     case append(LogBatch, RunID, at: Int64?)

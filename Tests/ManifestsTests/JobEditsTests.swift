@@ -107,7 +107,7 @@ import Vocabulary
         #expect(paused.paused(reason: "", at: at(20)).pause?.until == nil)
         let other = paused.paused(reason: "b", until: at(95), at: at(20))
         #expect(other.pause?.until == at(95))
-        // What has ended is no longer told.
+        // What has ended is no longer reported.
         #expect(
             other.paused(reason: "c", at: at(93)).resumed(from: "c", at: at(94)).pause
                 == Pause(reason: "b", since: at(10), until: at(95))
@@ -130,7 +130,7 @@ import Vocabulary
         #expect(late.spec.schedule == "@weekly")
     }
 
-    @Test func `there and back again is one era where nothing else lay between`() {
+    @Test func `a change and its reversal are one era if nothing lay between them`() {
         let back = job.edited(with: spec("@daily"), at: at(10)).edited(with: job.spec, at: at(10))
         #expect(back.edited(with: spec("@daily"), at: at(20)).eras == [era("@hourly", until: 20)])
     }

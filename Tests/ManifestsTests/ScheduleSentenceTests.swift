@@ -1,4 +1,4 @@
-// Schedules in words, cycles, and the notes on classic slips.
+// Schedules in words, cycles, and the notes on common mistakes.
 
 import CronEval
 import Fields
@@ -173,7 +173,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
     }
 }
 
-@Suite struct `A classic slip` {
+@Suite struct `A common mistake` {
     @Test(arguments: [
         ("* 2 * * *", "every-minute"), ("* */2 * * *", "every-minute"),
         ("* * 1 * *", "every-minute"),

@@ -5,7 +5,7 @@ import Vocabulary
 
 private let noon = Instant(unixSeconds: 20_000 * 86_400 + 43_200)
 private let job = ObjectKey(tenant: "acme", kind: .job, name: "billing/close")
-private let ladder: Value = [
+private let escalationLevels: Value = [
     ["after": "15m", "channel": "mail", "to": "bo@x.example"],
     ["after": "30m", "channel": "mail", "to": "{{owner}}"],
 ]
@@ -53,7 +53,7 @@ extension AlertMachine {
             (["when": "late"], false),
         ] as [([String: Value], Bool)]
     )
-    func `is whom the notifier tells`(policy: [String: Value], isTold: Bool) {
+    func `matches the recipients that the notifier uses`(policy: [String: Value], isTold: Bool) {
         var machine = machine(policy, owner: "Ada")
         var coverage = AlertCoverage(machine.rules)
         let audience = machine.rules.audience(of: job, owner: "Ada", labels: ["Nightly"])
@@ -63,7 +63,7 @@ extension AlertMachine {
     }
 
     @Test func `adds up the waits of an escalation`() {
-        let audience = rules(["escalate": ladder, "after": 2]).audience(
+        let audience = rules(["escalate": escalationLevels, "after": 2]).audience(
             of: job,
             owner: "ada@x.example",
             labels: []
@@ -73,7 +73,7 @@ extension AlertMachine {
         #expect(audience.map(\.failuresInARow) == [2, 2, 2])
     }
 
-    @Test func `is nobody where mail goes to an owner without an address`() {
+    @Test func `is empty if mail goes to an owner without an address`() {
         var coverage = AlertCoverage(rules(["channel": "mail", "to": "{{owner}}"]))
         let covered = ["", "ada@x.example", "billing"].map {
             coverage.covers(job, owner: $0, labels: [])
@@ -81,7 +81,7 @@ extension AlertMachine {
         #expect(covered == [false, true, false])
     }
 
-    @Test func `has nobody of another tenant`() {
+    @Test func `includes no recipient of another tenant`() {
         #expect(rules([:], in: "shop").audience(of: job, owner: "", labels: []).isEmpty)
     }
 }
@@ -91,7 +91,7 @@ extension AlertMachine {
         ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
     ])
     func `come when they were planned`(quiet: String, minutes: [Int]) throws {
-        var machine = machine(["escalate": ladder, "quiet": .string(quiet)])
+        var machine = machine(["escalate": escalationLevels, "quiet": .string(quiet)])
         _ = machine.told(minute: 0)
         let incident = try #require(machine.incidents.values.first)
         let planned = machine.rules.plannedAlerts(of: incident, at: at(minute: 1)) { _, _ in 0 }
@@ -102,7 +102,7 @@ extension AlertMachine {
     }
 
     @Test func `are not planned while its job is paused`() throws {
-        var machine = machine(["escalate": ladder])
+        var machine = machine(["escalate": escalationLevels])
         _ = machine.told(minute: 0)
         var incident = try #require(machine.incidents.values.first)
         incident.isPaused = true
@@ -110,7 +110,7 @@ extension AlertMachine {
     }
 
     @Test func `are found again, also one that was given up`() throws {
-        var machine = machine(["escalate": ladder])
+        var machine = machine(["escalate": escalationLevels])
         let sent = (0...20).flatMap { machine.told(minute: $0) }
         try #require(sent.count == 2)
         machine.handleUndelivered(sent[0], at: at(minute: 20))

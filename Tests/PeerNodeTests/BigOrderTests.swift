@@ -1,4 +1,4 @@
-// What these are to catch: one tenant's orders that hold up trust, kills, or another's orders.
+// Guards against one tenant's orders that hold up trust, kills, or another's orders.
 
 import Foundation
 import LockLease
@@ -55,11 +55,11 @@ final class BigOrderTests: Sendable {
     private func confirm(_ count: Int, at runner: ScriptedRunner) async throws {
         for place in 0..<count {
             try await requireEventually { runner.questions.count > place }
-            runner.say(.callback(runner.questions[place], isKnown: false))
+            runner.sendEvent(.callback(runner.questions[place], isKnown: false))
         }
     }
 
-    @Test func `trust and kills wait behind one order at most, and tenants take turns`()
+    @Test func `trust and kill messages wait behind at most one order, and tenants alternate`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
@@ -72,8 +72,8 @@ final class BigOrderTests: Sendable {
         let kill = parts[0].kill(grace: .zero)
         await link.rely(on: trust)
         await link.kill(kill)
-        try await requireEventually { runner.heard.contains(.kill(kill)) }
-        #expect(runner.heard.suffix(2) == [.trust(trust), .kill(kill)])
+        try await requireEventually { runner.received.contains(.kill(kill)) }
+        #expect(runner.received.suffix(2) == [.trust(trust), .kill(kill)])
         #expect(runner.started == [parts[0].grant.run])
         try await confirm(5, at: runner)
         var expected = parts.map(\.grant.run)
@@ -82,7 +82,7 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `an order that waits is killed where it is, and other words follow it`()
+    @Test func `a queued order is killed in the queue, and other messages follow it`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder, on: loop)
@@ -93,11 +93,12 @@ final class BigOrderTests: Sendable {
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
         try await confirm(2, at: runner)
         #expect(runner.started == [parts[0].grant.run, parts[2].grant.run])
-        #expect(runner.heard.dropLast().last == .giveBack(parts[2].grant.run))
+        #expect(runner.received.dropLast().last == .giveBack(parts[2].grant.run))
         await link.close()
     }
 
-    @Test func `an order that no runner would take fails, and the next one goes`() async throws {
+    @Test func `an order that no runner would accept fails, and the next one is sent`() async throws
+    {
         let runner = try ScriptedRunner(in: folder, on: loop)
         var huge = order(of: "bank", bytes: 1)
         huge.grant.inputs["parameters.a"] = String(repeating: "x", count: LineChannel.lineLimit)
@@ -108,13 +109,14 @@ final class BigOrderTests: Sendable {
         await link.close()
     }
 
-    @Test func `a runner hears of trust and kills while it decodes an order`() async throws {
+    @Test func `a runner receives trust and kill messages while it decodes an order`() async throws
+    {
         let runner = try await RunnerFixture(folder: folder)
         let open = RunOrder.shell("sleep 60")
         await runner.world.manager.start(open)
         let gate = DispatchSemaphore(value: 0)
         defer { gate.signal() }
-        await runner.door?.decoder.compute({ gate.wait() }, then: { _ in })
+        await runner.runnerServer?.decoder.compute({ gate.wait() }, then: { _ in })
         let big = order(of: "bank")
         let trust = SessionTrust.of(big.session, for: .seconds(7_200))
         let requests: [RunnerRequest] = [
@@ -159,7 +161,7 @@ final class BigOrderTests: Sendable {
             versions == runnerProtocolVersions
             ? [.startBatch(batch), .recordedBatch(runs)]
             : orders.map { .start($0) } + runs.map { .recorded($0) }
-        try await requireEventually { runner.heard == expected }
+        try await requireEventually { runner.received == expected }
         await link.close()
     }
 

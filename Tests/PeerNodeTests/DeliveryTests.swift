@@ -1,4 +1,4 @@
-// A try on its way from the notifier to a runner, on this node or on another.
+// The delivery of one send attempt from the notifier to a runner, on this node or on another.
 
 import Gossip
 import Messages
@@ -30,13 +30,13 @@ final class `A delivery to the runner`: Sendable {
 
     deinit { loop.stop() }
 
-    private func link(patience: Duration = .seconds(5)) -> RunnerConnection {
+    private func link(timeLimit: Duration = .seconds(5)) -> RunnerConnection {
         RunnerConnection(
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", minimumLevel: .error),
-            timeout: patience,
+            timeout: timeLimit,
             launch: { _ in nil },
             notify: { _ in }
         )
@@ -49,57 +49,58 @@ final class `A delivery to the runner`: Sendable {
         #expect(late.outcome == .later && !late.isHostFailure)
     }
 
-    @Test func `is kept from one of release 0.2.0 that would overlook a field`() async throws {
+    @Test func `is withheld from a runner of release 0.2.0 that would ignore a field`() async throws
+    {
         let runner = try ScriptedRunner(
             in: folder.path("data"),
             on: loop,
             words: ProtocolVersions(1...2)
         )
-        let link = link(patience: .milliseconds(20))
+        let link = link(timeLimit: .milliseconds(20))
         await link.open()
         let spec: Value = ["type": "sendmail", "from": "Rota <rota@x.example>"]
         let attempt = await link.deliver(try delivery(by: spec))
         #expect(
             attempt.outcome == .later && attempt.isHostFailure && attempt.isHeldUp
-                && runner.heard.isEmpty
+                && runner.received.isEmpty
         )
         await link.close()
     }
 
-    @Test func `does not outlast its link`() async throws {
+    @Test func `does not outlast its connection`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
-        let link = link(patience: .seconds(600))
+        let link = link(timeLimit: .seconds(600))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
         async let attempt = link.deliver(handed)
-        try await requireEventually { runner.heard.count == 1 }
+        try await requireEventually { runner.received.count == 1 }
         await link.close()
         #expect(await link.deliver(handed).outcome == .later)
         #expect(await attempt.outcome == .unknown)
     }
 
-    @Test func `is given up once the runner answers no more, which may not send it then`()
+    @Test func `is abandoned when the runner stops responding, and must not be sent later`()
         async throws
     {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
-        let link = link(patience: .seconds(1))
+        let link = link(timeLimit: .seconds(1))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
         runner.answerNextQuestion()
         let attempt = await link.deliver(handed)
         #expect(attempt == .hostFailure(.unknown, "the node's runner did not respond").heldUp)
         #expect(runner.questions.count == 2)
-        guard case .deliver(_, let heard) = runner.heard[0] else {
-            Issue.record("it has heard \(runner.heard)")
+        guard case .deliver(_, let received) = runner.received[0] else {
+            Issue.record("it has heard \(runner.received)")
             return
         }
-        #expect(heard.expiredAttempt(at: SystemClock.monotonic) != nil)
+        #expect(received.expiredAttempt(at: SystemClock.monotonic) != nil)
         await link.close()
     }
 }
 
 @Suite(.tags(.integration))
-final class `The pulse of a runner`: Sendable {
+final class `The liveness of a runner`: Sendable {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")
     private let link: RunnerConnection
@@ -123,17 +124,17 @@ final class `The pulse of a runner`: Sendable {
         return nil
     }
 
-    @Test func `is gone ten seconds after a question, and back with its answer`() async throws {
+    @Test func `is lost ten seconds after a ping, and restored by the reply`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
         await link.open()
         #expect(await looksUntilSilent() == 26)
         try await requireEventually { runner.questions.count == 1 }
-        runner.say(.callback(runner.questions[0], isKnown: false))
+        runner.sendEvent(.callback(runner.questions[0], isKnown: false))
         try await requireEventually { await !link.checkSilence() }
         await link.close()
     }
 
-    @Test func `is gone if no runner ever starts`() async {
+    @Test func `is lost if no runner ever starts`() async {
         #expect(await looksUntilSilent() == 26)
     }
 }
@@ -159,7 +160,7 @@ final class `The pulse of a runner`: Sendable {
         return (attempt, askedCount)
     }
 
-    @Test func `goes on to the next where the fault is that node's own`() async throws {
+    @Test func `moves on to the next node if the fault is local to that node`() async throws {
         let denied = MessageRelay.Reply.tried(.hostFailure(.refused, "denied"))
         let sent = Attempt(.sent, "")
         #expect(try await offer([denied, .tooOld, .tried(sent)]) == (sent, 3))
@@ -167,7 +168,7 @@ final class `The pulse of a runner`: Sendable {
         #expect(try await offer([.tooOld]) == (nil, 1))
     }
 
-    @Test func `goes no further once it may have been sent`() async throws {
+    @Test func `is not passed on once it may have been sent`() async throws {
         let replies: [MessageRelay.Reply] = [.tried(.hostFailure(.unknown, "hung")), .tooOld]
         #expect(try await offer(replies) == (Attempt(.unknown, "hung"), 1))
     }

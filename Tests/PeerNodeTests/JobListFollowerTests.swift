@@ -1,4 +1,4 @@
-// What a node's scheduler is told of the list, also when the list has to be read again.
+// Which list updates a node's scheduler gets, also when the list has to be read again.
 
 import ListFixtures
 import CronEval
@@ -55,10 +55,10 @@ import Vocabulary
         try FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test func `what was deleted while the list could not be read goes with the next reading`()
+    @Test func `jobs deleted while the list was unreadable are removed by the next read`()
         async throws
     {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         let first = list.write(["a", "b", "c"], calendars: ["x", "y"], isDraining: true)
         #expect(try await replica.apply([first]) == .applied(first.position))
@@ -68,9 +68,9 @@ import Vocabulary
                 return told.jobs == ["a", "b", "c"] && told.calendars == ["x", "y"]
                     && told.isDraining
             }
-            // What a first reading tells needs no taking back.
+            // A first read has nothing to remove.
             #expect(await holder.loads == 1)
-            // The log that would have told of the deletions is no more.
+            // The log that contained the deletions has been compacted.
             var later = WrittenList(after: 40)
             let second = later.write(["b", "d"], calendars: ["y"], isDraining: nil)
             try await replica.install(second.records, at: second.position)
@@ -86,8 +86,8 @@ import Vocabulary
         }
     }
 
-    @Test func `nothing is taken back before the list has been read to its end`() async throws {
-        let holder = Holder()
+    @Test func `no job is removed before the list has been read to its end`() async throws {
+        let holder = RecordingConsumer()
         let names = (10..<40).map { "job-\($0)" }
         var list = WrittenList()
         let first = list.write(names + ["gone"], calendars: ["x"], isDraining: true)
@@ -99,14 +99,17 @@ import Vocabulary
             try await replica.install(second.records, at: second.position)
             try await requireEventually { await holder.told.jobs.count == 30 }
             #expect(await holder.takenBack == ["gone"])
-            #expect(await holder.told == Holder.Told(names, ["x"], isDraining: true))
+            #expect(
+                await holder.told
+                    == RecordingConsumer.RecordedUpdate(names, ["x"], isDraining: true)
+            )
         }
     }
 
-    @Test func `an edit that cannot be read takes its job away until one comes that can be`()
+    @Test func `an unreadable edit removes its job until a readable one arrives`()
         async throws
     {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a", "b"], calendars: [], isDraining: nil)])
         try await following(holder) {
@@ -120,7 +123,7 @@ import Vocabulary
     }
 
     @Test func `of several edits of a job that come at once the last one counts`() async throws {
-        let holder = Holder()
+        let holder = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a"], calendars: [], isDraining: nil)])
         try await following(holder) {
@@ -136,7 +139,7 @@ import Vocabulary
         }
     }
 
-    @Test func `the dispatcher lets go of all jobs but those it is told of`() async throws {
+    @Test func `the dispatcher drops all jobs except the listed ones`() async throws {
         let loop = EventLoop(name: "test")
         let scheduler = SchedulerMachine(
             me: NodeName("n1"),
@@ -168,7 +171,7 @@ import Vocabulary
         let closed = try Replica(ReplicaSettings(path: folder + "/closed.db"))
         let feed = ChangeFeed(closed, settings: FeedSettings())
         await closed.close()
-        let holder = Holder()
+        let holder = RecordingConsumer()
         let follower = JobListFollower(
             replica: replica,
             feed: feed,
@@ -190,9 +193,9 @@ import Vocabulary
     }
 }
 
-/// Notes what a follower tells.
-private actor Holder: JobListConsumer {
-    struct Told: Equatable {
+/// Records the updates that a follower delivers.
+private actor RecordingConsumer: JobListConsumer {
+    struct RecordedUpdate: Equatable {
         var jobs: Set<String> = []
         var calendars: Set<String> = []
         var isDraining = false
@@ -206,10 +209,10 @@ private actor Holder: JobListConsumer {
         }
     }
 
-    private(set) var told = Told()
+    private(set) var told = RecordedUpdate()
     private(set) var takenBack: [String] = []
     private(set) var loads = 0
-    /// Those that were told of as the whole list's.
+    /// The calendars that were delivered as part of the whole list.
     private(set) var loadedCalendars: [String] = []
     private var found: Set<String> = []
 
@@ -274,7 +277,7 @@ private actor Holder: JobListConsumer {
 private struct WrittenList {
     private var head = Position.start
 
-    /// `revisions`: How many commits there were that nobody here has heard of.
+    /// `revisions`: How many commits there were that this node has not received.
     init(after revisions: UInt64 = 0) {
         guard revisions > 0 else { return }
         head = Position(

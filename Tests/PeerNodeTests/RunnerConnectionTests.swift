@@ -1,4 +1,4 @@
-// A node's line to its runner: nothing ordered is lost, nothing is run twice.
+// A node's connection to its runner: no order is lost, and none is run twice.
 
 import Documents
 import Foundation
@@ -32,13 +32,13 @@ final class RunnerLinkTests: Sendable {
         }
     }
 
-    private func link(patience: Duration = .seconds(5)) async -> RunnerConnection {
+    private func link(timeLimit: Duration = .seconds(5)) async -> RunnerConnection {
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", minimumLevel: .error),
-            timeout: patience,
+            timeout: timeLimit,
             launch: { _ in nil },
             notify: { [self] news in told.withLock { $0.append(news) } }
         )
@@ -47,7 +47,9 @@ final class RunnerLinkTests: Sendable {
         return link
     }
 
-    @Test func `a run is reported over the line, and forgotten once it is recorded`() async throws {
+    @Test func `a run is reported over the connection, and forgotten once it is recorded`()
+        async throws
+    {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let order = RunOrder.shell("exit 3")
@@ -196,7 +198,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `no runner is given more secrets than its line takes`() async throws {
+    @Test func `no runner is given more secrets than its connection can carry`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         var order = RunOrder.shell("true")
@@ -207,7 +209,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
+    @Test func `a runner that no longer speaks the node's protocol keeps its runs to itself`()
         async throws
     {
         let next = runnerProtocolVersions.newest + 1
@@ -228,7 +230,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a broken line loses no run and no report`() async throws {
+    @Test func `a broken connection loses no run and no report`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let gate = folder + "/gate"
@@ -262,7 +264,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { reports.map(\.exit) == [.code(4), .code(4)] }
         let late = RunOrder.shell("exit 5")
         await link.start(late)
-        // It answers in order: by now it has heard the order.
+        // It answers in order, so by now it has received the order.
         _ = await link.callback(
             late.grant.run,
             token: "",
@@ -274,7 +276,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `an order that a runner never got is given again`() async throws {
+    @Test func `an order that a runner never received is resent`() async throws {
         let first = try await RunnerFixture(folder: folder)
         let link = await link()
         await first.cut()
@@ -287,7 +289,7 @@ final class RunnerLinkTests: Sendable {
         await second.end()
     }
 
-    @Test func `a callback that nobody waits for is said to be unknown`() async throws {
+    @Test func `a callback that no run waits for is reported as unknown`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         let outcome = CallbackOutcome(succeeded: true)
@@ -324,27 +326,29 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a callback is answered at once when its runner goes without a word`() async throws {
+    @Test func `a callback is answered at once when its runner exits without replying`()
+        async throws
+    {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
-        let runner = MuteRunner(listener, on: loop)
-        let link = await link(patience: .seconds(3_600))
+        let runner = UnresponsiveRunner(listener, on: loop)
+        let link = await link(timeLimit: .seconds(3_600))
         async let answer = link.callback(
             RunID("01X"),
             token: "t",
             outcome: CallbackOutcome(succeeded: true)
         )
-        try await requireEventually { runner.hasHeardCallback }
+        try await requireEventually { runner.hasReceivedCallback }
         runner.leave()
         // Without the end of the line there would be an answer in an hour.
         #expect(await answer == nil)
         await link.close()
     }
 
-    @Test func `a node goes on when its runner leaves right after the greeting`() async throws {
+    @Test func `a node continues when its runner exits right after the handshake`() async throws {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
-        let runner = MuteRunner(listener, on: loop, leavesAtOnce: true)
+        let runner = UnresponsiveRunner(listener, on: loop, leavesAtOnce: true)
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
@@ -374,7 +378,7 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
-    @Test func `a node that starts again hears of the runs of its former life`() async throws {
+    @Test func `a restarted node learns of the runs of its previous process`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let former = await link()
         let (ended, open) = (RunOrder.shell("exit 6"), RunOrder.shell("sleep 60"))
@@ -413,7 +417,7 @@ final class RunnerFixture: Sendable {
         self.words = words
         let relay = ReportRelay()
         self.relay = relay
-        world = try RunFixture(folder: folder, also: { relay.tell($0) })
+        world = try RunFixture(folder: folder, also: { relay.forwardReport($0) })
         try FileManager.default.createDirectory(
             atPath: folder + "/runner",
             withIntermediateDirectories: true
@@ -421,33 +425,33 @@ final class RunnerFixture: Sendable {
         try await fix()
     }
 
-    /// Opens a door for the manager.
+    /// Starts a runner server for the manager.
     func fix() async throws {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
         settings.protocolVersions = words
         settings.service = service
-        let door = RunnerServer(
+        let runnerServer = RunnerServer(
             loop: world.loop,
             settings: settings,
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
-        relay.door = door
-        try await door.open(world.manager)
+        relay.runnerServer = runnerServer
+        try await runnerServer.open(world.manager)
     }
 
-    /// Closes the door: nobody hears of this runner, and it goes on.
+    /// Closes the server, so that the runner is unreachable but keeps running.
     func cut() async {
-        await relay.door?.close()
-        relay.door = nil
+        await relay.runnerServer?.close()
+        relay.runnerServer = nil
         try? FileManager.default.removeItem(atPath: world.folder + "/runner/door")
     }
 
-    var door: RunnerServer? { relay.door }
+    var runnerServer: RunnerServer? { relay.runnerServer }
 
-    func waitUntilItLeaves() async { await relay.door?.ended() }
+    func waitUntilItLeaves() async { await relay.runnerServer?.ended() }
 
     var isStopping: Bool {
-        get async { await relay.door?.isStopping ?? false }
+        get async { await relay.runnerServer?.isStopping ?? false }
     }
 
     func end() async {
@@ -456,15 +460,15 @@ final class RunnerFixture: Sendable {
     }
 }
 
-/// Greets its node, and says nothing else.
-final class MuteRunner: Sendable {
+/// Completes the handshake with its node, and sends nothing else.
+final class UnresponsiveRunner: Sendable {
     private let channel = Mutex<LineChannel?>(nil)
-    private let heard = Mutex(false)
+    private let received = Mutex(false)
     private let loop: EventLoop
     private let leavesAtOnce: Bool
 
     /// Whether the node waits for what came of a callback.
-    var hasHeardCallback: Bool { heard.withLock(\.self) }
+    var hasReceivedCallback: Bool { received.withLock(\.self) }
 
     /// `leavesAtOnce`: Hangs up together with its greeting, as an idle outdated runner does.
     init(_ listener: Socket, on loop: EventLoop, leavesAtOnce: Bool = false) {
@@ -490,7 +494,7 @@ final class MuteRunner: Sendable {
             channel?.send(RunnerEvent.hello(runnerProtocolVersions).line)
             channel?.send(RunnerEvent.ready.line)
             if leavesAtOnce { hangUp() }
-        case .callback, .ping: heard.withLock { $0 = true }
+        case .callback, .ping: received.withLock { $0 = true }
         default: break
         }
     }
@@ -507,16 +511,16 @@ final class MuteRunner: Sendable {
     }
 }
 
-/// Carries a manager's reports to the door that is open.
+/// Forwards a manager's reports to the server that is currently open.
 final class ReportRelay: Sendable {
     private let current = Mutex<RunnerServer?>(nil)
 
-    var door: RunnerServer? {
+    var runnerServer: RunnerServer? {
         get { current.withLock { $0 } }
         set { current.withLock { $0 = newValue } }
     }
 
-    func tell(_ report: RunReport) {
-        door?.assumeIsolated { $0.send(report) }
+    func forwardReport(_ report: RunReport) {
+        runnerServer?.assumeIsolated { $0.send(report) }
     }
 }

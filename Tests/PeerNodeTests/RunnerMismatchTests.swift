@@ -1,4 +1,4 @@
-// What these are to catch: a runner from before an upgrade that is taken for one of today.
+// Guards against a runner from before an upgrade that is taken for one of today.
 
 import API
 import Foundation
@@ -79,7 +79,7 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
-    func `a run says so if its runner is too old to obey a first line`(
+    func `a run reports that its runner is too old to honour a shebang line`(
         words: ProtocolVersions
     ) async throws {
         let runner = try await RunnerFixture(folder: folder, words: words)
@@ -101,9 +101,9 @@ final class RunnerLagTests: Sendable {
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
         await link.start(order)
-        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        try await requireEventually { runner.received == [.stop(grace: .zero)] }
         runner.upgrade()
-        runner.say(.stopped)
+        runner.sendEvent(.stopped)
         try await requireEventually { runner.started == [order.grant.run] }
         #expect(await link.mismatch == nil)
         await link.close()
@@ -126,21 +126,21 @@ final class RunnerLagTests: Sendable {
         let address = MessageAddress(channel: "(sendmail)", recipient: "root")
         let mail = Message(key: ["k"], tenant: "t", to: address, MessageDocument(), at: .epoch)
         async let attempt = link.deliver(MessageDelivery(mail, by: .sendmail))
-        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        try await requireEventually { runner.received == [.stop(grace: .zero)] }
         runner.upgrade()
-        runner.say(.stopped)
-        try await requireEventually { runner.heard.count == 2 }
-        guard case .deliver(let number, _) = runner.heard[1] else {
-            Issue.record("it has heard \(runner.heard)")
+        runner.sendEvent(.stopped)
+        try await requireEventually { runner.received.count == 2 }
+        guard case .deliver(let number, _) = runner.received[1] else {
+            Issue.record("it has heard \(runner.received)")
             return
         }
-        runner.say(.tried(number, Attempt(.sent, "")))
+        runner.sendEvent(.tried(number, Attempt(.sent, "")))
         #expect(await attempt.outcome == .sent)
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
         await link.close()
     }
 
-    @Test func `a busy one stays until the store has the end of its last run`() async throws {
+    @Test func `a busy runner stays until the store has the end of its last run`() async throws {
         let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let order = RunOrder.shell("sleep 60")
         await runner.world.manager.start(order)

@@ -4,11 +4,11 @@ import Runner
 import Synchronization
 import Vocabulary
 
-/// Greets every node and notes what it hears; all else it says only when the test has it do so.
+/// Answers every handshake and records requests; it sends nothing else unless the test says so.
 final class ScriptedRunner: Sendable {
     private struct State {
         var channel: LineChannel?
-        var heard: [RunnerRequest] = []
+        var received: [RunnerRequest] = []
         var words: ProtocolVersions
         var answersNextQuestion = false
     }
@@ -17,17 +17,17 @@ final class ScriptedRunner: Sendable {
     private let loop: EventLoop
 
     /// All but greetings, in order.
-    var heard: [RunnerRequest] { state.withLock(\.heard) }
+    var received: [RunnerRequest] { state.withLock(\.received) }
     var started: [RunID] {
-        heard.flatMap { request in
+        received.flatMap { request in
             if case .startBatch(let batch) = request { return batch.orders.map(\.grant.run) }
             return if case .start(let order) = request { [order.grant.run] } else { [] }
         }
     }
 
-    /// The numbers of the pings that it has heard.
+    /// The numbers of the pings that it has received.
     var questions: [Int64] {
-        heard.compactMap { if case .ping(let number) = $0 { number } else { nil } }
+        received.compactMap { if case .ping(let number) = $0 { number } else { nil } }
     }
 
     init(
@@ -54,13 +54,13 @@ final class ScriptedRunner: Sendable {
         }
     }
 
-    func say(_ news: RunnerEvent) { send(news.line) }
+    func sendEvent(_ news: RunnerEvent) { send(news.line) }
 
     func send(_ line: [UInt8]) {
         loop.call { [self] in state.withLock(\.channel)?.send(line) }
     }
 
-    /// Has it answer the next ping as soon as it hears it, without waiting for the test.
+    /// Makes it answer the next ping on receipt, without waiting for the test.
     func answerNextQuestion() {
         state.withLock { $0.answersNextQuestion = true }
     }
@@ -74,10 +74,10 @@ final class ScriptedRunner: Sendable {
         if case .ping(let number) = request,
             state.withLock({ exchange(&$0.answersNextQuestion, with: false) })
         {
-            say(.callback(number, isKnown: false))
+            sendEvent(.callback(number, isKnown: false))
         }
-        guard case .hello = request else { return state.withLock { $0.heard.append(request) } }
-        say(.hello(state.withLock(\.words)))
-        say(.ready)
+        guard case .hello = request else { return state.withLock { $0.received.append(request) } }
+        sendEvent(.hello(state.withLock(\.words)))
+        sendEvent(.ready)
     }
 }

@@ -9,9 +9,9 @@ import Vocabulary
 @testable import PeerNode
 
 /// Store and collector of one exporter.
-private final class Surroundings: Sendable {
+private final class ExporterFixture: Sendable {
     let reads = Mutex(0)
-    /// `nil`: the collector is away.
+    /// `nil`: the collector is unavailable.
     let answer = Mutex<(status: Int, body: String)?>(nil)
 
     func exporter() -> SpanExporter {
@@ -49,7 +49,7 @@ private final class Surroundings: Sendable {
 }
 
 @Suite struct `The exporter of spans` {
-    private let world = Surroundings()
+    private let world = ExporterFixture()
 
     @Test func `keeps what a collector cannot take now, and reads each record once`() async {
         let exporter = world.exporter()
@@ -66,7 +66,7 @@ private final class Surroundings: Sendable {
     @Test(arguments: [
         (400, "", 0), (200, #"{"partialSuccess": {"rejectedSpans": "1"}}"#, 1), (200, "{}", 2),
     ])
-    func `counts what is refused, and passes over what is gone`(
+    func `counts refused spans, and skips deleted records`(
         _ status: Int,
         _ body: String,
         _ sent: Int

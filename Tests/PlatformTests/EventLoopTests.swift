@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these catch, each tried by breaking it: a wake-up spared that was needed, a timer that
+/// Mutations that these tests were seen to catch: a needed wake-up that is skipped, a timer that
 /// waits for a later one, descriptors that starve while calls keep coming.
 @Suite struct `A loop` {
     @Test
@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test
-    func `that stops itself gives its stack back`() async {
+    func `that stops itself frees its stack`() async {
         // A thread is named by the address of its stack, which only a thread that is gone frees.
         var threads: Set<pthread_t> = []
         for _ in 0..<200 {
@@ -38,7 +38,7 @@ import Vocabulary
     }
 
     @Test
-    func `sleeps through nothing, however many threads call while it falls asleep`() async {
+    func `misses no wake-up, however many threads call while it goes to sleep`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let calls = Mutex(0)
@@ -61,7 +61,7 @@ import Vocabulary
     }
 
     @Test
-    func `rings an earlier timer that is set while it sleeps towards a later one`() async {
+    func `fires an earlier timer that is set while it waits for a later one`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         loop.call(at: SystemClock.monotonic.advanced(by: .forever)) {}
@@ -94,7 +94,7 @@ import Vocabulary
     }
 
     @Test(arguments: [1, 150])
-    func `reads what has waited during a stall before it fires a timer`(count: Int) async throws {
+    func `reads pending input after a stall before it fires a timer`(count: Int) async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let pipes = (0..<count).map { _ in Pipe() }
@@ -118,13 +118,13 @@ import Vocabulary
     }
 
     @Test
-    func `looks at its descriptors also while calls keep coming`() async throws {
+    func `polls its descriptors even while calls keep coming`() async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let pipe = Pipe()
         let descriptor = pipe.fileHandleForReading.fileDescriptor
         let isRead = Mutex(false)
-        let again = Again(loop) { !isRead.withLock(\.self) }
+        let again = RepeatingCallback(loop) { !isRead.withLock(\.self) }
         loop.watch(descriptor) {
             isRead.withLock { $0 = true }
             loop.unwatch(descriptor)
@@ -138,7 +138,7 @@ import Vocabulary
 }
 
 /// Calls itself on a loop for as long as a condition holds.
-private final class Again: Sendable {
+private final class RepeatingCallback: Sendable {
     let isOver = Mutex(false)
     private let loop: EventLoop
     private let condition: @Sendable () -> Bool

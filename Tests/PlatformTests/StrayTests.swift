@@ -1,4 +1,4 @@
-// Daemons that do all they can not to be found.
+// Daemons that try to escape detection.
 
 import Foundation
 import Platform
@@ -54,7 +54,7 @@ final class StrayTests: Sendable {
         }
     }
 
-    @Test func `no exit of a leader is taken by the reaping of others`() async throws {
+    @Test func `reaping orphans never consumes the exit of a leader`() async throws {
         await #expect(processExitsWith: .success) {
             try ChildReaper.adoptOrphans()
             let fixture = StrayTests()

@@ -9,10 +9,10 @@ import Vocabulary
 @Suite struct `Files beside a manifest` {
     private static let script = "#!/bin/sh\necho hi"
 
-    private func fake(_ task: String, files: [String: String] = [:]) -> FakeWorld {
+    private func fake(_ task: String, files: [String: String] = [:]) -> FakeSystem {
         let manifest = "{name: a, spec: {shell: \(task)}}"
         let all = ["/jobs/a.yaml": manifest, "/jobs/run.sh": Self.script, "/key": "secret"]
-        return FakeWorld(
+        return FakeSystem(
             input: manifest,
             files: all.merging(files) { $1 },
             answer: Canned.routes([
@@ -22,13 +22,13 @@ import Vocabulary
         )
     }
 
-    private func sentTask(_ fake: FakeWorld) throws -> Value? {
+    private func sentTask(_ fake: FakeSystem) throws -> Value? {
         let body = try JSON.parse(try #require(fake.calls.first).body)
         return (body["items"]?.array?.first ?? body)["spec"]?["shell"]
     }
 
     @Test(arguments: ["apply -f /jobs/a.yaml", "apply -f /jobs/", "job add -f /jobs/a.yaml"])
-    func `are sent as they are, and are not taken for manifests`(line: String) async throws {
+    func `are sent verbatim, and are not mistaken for manifests`(line: String) async throws {
         let text = "\u{FEFF}level: 3\r\n"
         let fake = fake(
             "{script: {file: ./run.sh}, files: {a/b: {file: conf/app.yaml}, c: 1.0}}",

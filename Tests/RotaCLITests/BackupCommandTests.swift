@@ -37,12 +37,14 @@ import Vocabulary
     private func fake(
         failing route: String = "none",
         terminals: Set<Terminal.Stream> = []
-    ) -> FakeWorld {
+    ) -> FakeSystem {
         let routes = Self.pages.merging([route: Canned.problem(503, "Away")]) { $1 }
-        return FakeWorld(terminals: terminals, answer: Canned.routes(routes))
+        return FakeSystem(terminals: terminals, answer: Canned.routes(routes))
     }
 
-    @Test func `is private, and is replaced only by a whole one after a yes`() async throws {
+    @Test func `is private, and is replaced only by a complete one after confirmation`()
+        async throws
+    {
         let before = try FileStore.read(path)
         #expect(FileStore.mode(of: path) == 0o600)
         #expect(await fake().rota("cluster", "backup", path) == .refused)
@@ -52,7 +54,7 @@ import Vocabulary
         #expect(FileStore.names(in: folder) == ["file"])
     }
 
-    @Test func `is refused before any request, wherever it is cut or damaged`() async throws {
+    @Test func `is refused before any request, wherever it is truncated or corrupt`() async throws {
         let whole = try FileStore.read(path)
         for place in whole.indices {
             var damaged = whole
@@ -83,10 +85,10 @@ import Vocabulary
         #expect(finished.errors.contains("revoked after the backup work again"))
     }
 
-    @Test func `is restored without a word of the tenant that was missing before`() async {
+    @Test func `is restored without a warning about the tenant that was missing before`() async {
         let headers = [(name: "rota-no-tenant", value: "shop")]
         let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))
-        let fake = FakeWorld(answer: { _ in begun })
+        let fake = FakeSystem(answer: { _ in begun })
         #expect(await fake.rota(line: "cluster restore \(path) --tenant shop") == .done)
         #expect(!fake.errors.contains("there is no tenant"))
     }
@@ -100,12 +102,12 @@ import Vocabulary
         )
     }
 
-    @Test func `is summed up with every kind of object that it holds`() async {
+    @Test func `is summarised with every kind of object that it holds`() async {
         let counts = ManifestKind.allCases.map { #""\#($0.rawValue)s":2"# }.joined(separator: ",")
         let page = Canned.json(#"{"page":{"objects":"L","counts":{\#(counts)}},"next":null}"#)
         let routes = Self.pages.merging(["GET /v1/cluster/backup?cursor=a": page]) { $1 }
-        let people = FakeWorld(answer: Canned.routes(routes))
-        let programs = FakeWorld(answer: Canned.routes(routes))
+        let people = FakeSystem(answer: Canned.routes(routes))
+        let programs = FakeSystem(answer: Canned.routes(routes))
         #expect(await people.rota("cluster", "backup", path, "--yes") == .done)
         #expect(await programs.rota("cluster", "restore", path, "-o", "json") == .done)
         let answer = try? JSON.parse(Array(programs.output.utf8))
@@ -118,7 +120,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is summed up without the setup of which it holds none`() async {
+    @Test func `is summarised without the kinds of setup that it lacks`() async {
         let fake = fake()
         #expect(await fake.rota("cluster", "restore", path) == .done)
         #expect(fake.output.contains("restored 2 jobs, 0 calendars, 0 tokens, 1 run, 0 logs"))
@@ -130,29 +132,29 @@ import Vocabulary
         routes["GET /v1/cluster/backup?cursor=a"] = Canned.json(
             #"{"page":{"objects":"\#(list)"},"next":null}"#
         )
-        let saving = FakeWorld(answer: Canned.routes(routes))
+        let saving = FakeSystem(answer: Canned.routes(routes))
         #expect(await saving.rota("cluster", "backup", path, "--yes") == .done)
         routes["POST /v1/cluster/restores:check"] = Canned.json(
             #"{"too_large":[{"name":"job big of tenant shop","bytes":9}],"hint":"raise it"}"#
         )
-        let refusing = FakeWorld(answer: Canned.routes(routes))
+        let refusing = FakeSystem(answer: Canned.routes(routes))
         #expect(await refusing.rota("cluster", "restore", path) == .failed)
         #expect(refusing.errors.contains("job big of tenant shop (9 bytes).\n  Try: raise it"))
         #expect(refusing.calls.count == 1)
         routes["POST /v1/cluster/restores:check"] = Canned.problem(404, "Not found")
-        let old = FakeWorld(answer: Canned.routes(routes))
+        let old = FakeSystem(answer: Canned.routes(routes))
         #expect(await old.rota("cluster", "restore", path) == .done)
     }
 
-    @Test func `is asked for again only after the remedy, if a page is refused`() async {
+    @Test func `is requested again only after the remedy, if a page is refused`() async {
         let refusal = Canned.problem(413, "Too large", hint: "raise it")
         let routes = Self.pages.merging(["POST /v1/cluster/restores/b1/pages": refusal]) { $1 }
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         #expect(await fake.rota("cluster", "restore", path) == .failed)
         #expect(fake.errors.contains("Try: raise it; then rota cluster restore"))
     }
 
-    @Test func `is asked for again after an interruption`() async {
+    @Test func `is requested again after an interruption`() async {
         let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
         #expect(await fake.rota("cluster", "restore", path) == .unreachable)
         #expect(fake.errors.contains("Try: rota cluster restore \(path) again"))

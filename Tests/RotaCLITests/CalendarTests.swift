@@ -33,7 +33,7 @@ import Vocabulary
 
         """
 
-    /// Days off and days that are only observed, told apart in their descriptions alone.
+    /// Days off and days that are only observed, which differ only in their descriptions.
     private static let observances = """
         BEGIN:VCALENDAR
         VERSION:2.0
@@ -51,7 +51,7 @@ import Vocabulary
 
         """
 
-    private func fake(_ more: [String: ClientResponse] = [:]) -> FakeWorld {
+    private func fake(_ more: [String: ClientResponse] = [:]) -> FakeSystem {
         let workdays = Canned.json(Canned.calendar("cn-workdays"))
         let plan = """
             {"results":[{"kind":"calendar","name":"x","action":"create","diff":[]}]}
@@ -63,7 +63,7 @@ import Vocabulary
             "GET /v1/calendars/holidays": Canned.problem(404, "There is no calendar holidays"),
             "POST /v1/apply": Canned.json(plan, revision: "1.30"),
         ]
-        return FakeWorld(
+        return FakeSystem(
             files: [
                 "/cn.ics": Self.file, "/de.ics": Self.observances, "/bad.ics": "BEGIN:VCARD\n",
                 "/empty.ics": "BEGIN:VCALENDAR\nVERSION:2.0\nEND:VCALENDAR\n",
@@ -85,7 +85,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "calendars.txt")
     }
 
-    @Test func `a year as JSON has the days that are in`() async throws {
+    @Test func `a year as JSON lists the included days`() async throws {
         let fake = fake()
         await fake.rota("calendar", "show", "cn-workdays", "--year", "2026", "-o", "json")
         let shown = try JSON.parse(Array(fake.output.utf8))
@@ -122,7 +122,8 @@ import Vocabulary
         #expect(fake.errors.contains(#"no event has the text "nothing""#))
     }
 
-    @Test func `a calendar is deleted with a yes, and not while jobs go by it`() async throws {
+    @Test func `a calendar is deleted after confirmation, and not while jobs use it`() async throws
+    {
         let fake = fake([
             "DELETE /v1/calendars/cn-workdays": Canned.json(
                 #"{"name":"cn-workdays","deleted":true}"#,

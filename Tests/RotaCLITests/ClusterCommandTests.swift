@@ -40,8 +40,8 @@ import Vocabulary
         )
     }
 
-    private static let sound = cluster([member("m1", "master", offset: 0), member("n1")])
-    private static let ill = cluster([
+    private static let healthyCluster = cluster([member("m1", "master", offset: 0), member("n1")])
+    private static let unhealthyCluster = cluster([
         member("m1", "master", offset: 0),
         member("n1", isDraining: true),
         member(
@@ -60,37 +60,41 @@ import Vocabulary
         member("n5", state: "left", offset: nil, clock: ""),
     ])
 
-    @Test func `cluster status tells what is wrong, and its exit code that something is`()
+    @Test func `cluster status reports problems in its output and its exit code`()
         async throws
     {
-        let well = FakeWorld(answer: Canned.routes(["GET /v1/cluster/members": Self.sound]))
+        let well = FakeSystem(
+            answer: Canned.routes(["GET /v1/cluster/members": Self.healthyCluster])
+        )
         #expect(await well.rota("cluster", "status") == .done)
         #expect(await well.rota("cluster", "status", "-o", "name") == .done)
         #expect(await well.rota("cluster", "status", "-o", "json") == .done)
-        let ill = FakeWorld(answer: Canned.routes(["GET /v1/cluster/members": Self.ill]))
-        #expect(await ill.rota("cluster", "status") == .failed)
-        #expect(await ill.rota("cluster", "status", "-o", "wide") == .failed)
-        #expect(await ill.rota("cluster", "status", "-o", "json") == .failed)
-        #expect(await FakeWorld().rota("cluster", "status") == .unreachable)
-        try expectGolden(well.transcript + ill.transcript, named: "cluster-status.txt")
+        let unhealthyCluster = FakeSystem(
+            answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
+        )
+        #expect(await unhealthyCluster.rota("cluster", "status") == .failed)
+        #expect(await unhealthyCluster.rota("cluster", "status", "-o", "wide") == .failed)
+        #expect(await unhealthyCluster.rota("cluster", "status", "-o", "json") == .failed)
+        #expect(await FakeSystem().rota("cluster", "status") == .unreachable)
+        try expectGolden(well.transcript + unhealthyCluster.transcript, named: "cluster-status.txt")
     }
 
-    @Test func `cluster status finds a trouble on a later page`() async {
-        let fake = FakeWorld(
+    @Test func `cluster status finds a problem on a later page`() async {
+        let fake = FakeSystem(
             answer: Canned.routes([
                 "GET /v1/cluster/members": Canned.json(#"{"items":[{"name":"a1"}],"next":"a1"}"#),
-                "GET /v1/cluster/members?cursor=a1": Self.ill,
+                "GET /v1/cluster/members?cursor=a1": Self.unhealthyCluster,
             ])
         )
         #expect(await fake.rota("cluster", "status", "-o", "name") == .failed)
         #expect(fake.output.contains("a1") && fake.output.contains("n1"))
     }
 
-    @Test func `a narrow terminal loses columns, not names or troubles`() async throws {
-        let fake = FakeWorld(
+    @Test func `a narrow terminal drops columns, but not names or problems`() async throws {
+        let fake = FakeSystem(
             environment: ["TERM": "xterm"],
             terminals: [.output],
-            answer: Canned.routes(["GET /v1/cluster/members": Self.ill])
+            answer: Canned.routes(["GET /v1/cluster/members": Self.unhealthyCluster])
         )
         await fake.rota("cluster", "status", "-o", "wide")
         await fake.rota("cluster", "status")
@@ -134,9 +138,9 @@ import Vocabulary
         {"id":2,"fingerprint":"0223456789abcdef","state":"waiting","version":3,"new":true}
         """
 
-    @Test func `each step of a change of keys names the next`() async throws {
+    @Test func `each step of a key rotation names the next`() async throws {
         let first = Self.key(1, "used", added: "null")
-        let adding = FakeWorld(
+        let adding = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys": Canned.json(Self.made, status: 201),
                 "GET /v1/cluster/keys": Self.keys(first, Self.key(2, "waiting")),
@@ -144,7 +148,7 @@ import Vocabulary
         )
         #expect(await adding.rota("cluster", "key", "list") == .done)
         #expect(await adding.rota("cluster", "key", "add", "--forget", "n3") == .done)
-        let using = FakeWorld(
+        let using = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys/2:use": Canned.json(Self.made),
                 "GET /v1/cluster/keys": Self.keys(Self.key(1, "retired"), Self.key(2, "used")),
@@ -157,8 +161,8 @@ import Vocabulary
         try expectGolden(adding.transcript + using.transcript, named: "cluster-keys.txt")
     }
 
-    @Test func `what cannot be done with keys is said with what to do`() async throws {
-        let late = FakeWorld(
+    @Test func `a refused key operation says what to do instead`() async throws {
+        let late = FakeSystem(
             answer: Canned.routes([
                 "POST /v1/cluster/keys": Canned.json(Self.made, status: 201),
                 "GET /v1/cluster/keys": Self.keys(
@@ -180,7 +184,7 @@ import Vocabulary
         #expect(await late.rota("cluster", "key", "add", "-q") == .done)
         let asked = late.calls.count { $0.method == "GET" }
         #expect(asked == 41)
-        // Forty looks at the list are one line here.
+        // Forty polls of the list are one line here.
         let lines = late.transcript.split(separator: "\n", omittingEmptySubsequences: false)
         var told: [Substring] = []
         for line in lines where line != told.last || line.isEmpty { told.append(line) }

@@ -4,12 +4,12 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// Following across trouble, deadlines, and what a search says of itself.
+/// Following a log across failures, deadlines, and the summary of a search.
 @Suite struct LogTests {
     private let id = Canned.runID
 
     /// A master that fails `failures` times from the call number `first` on.
-    private final class Trouble: Sendable {
+    private final class FlakyMaster: Sendable {
         private let number = Mutex(0)
         let calls: Range<Int>
         let failure: @Sendable () throws(APITransportError) -> ClientResponse
@@ -41,13 +41,13 @@ import Vocabulary
     )
 
     private func following(
-        _ trouble: Trouble,
+        _ trouble: FlakyMaster,
         run: String = "succeeded",
         chunks: [[String]]
-    ) -> FakeWorld {
+    ) -> FakeSystem {
         let (pendingStart, id) = (pendingStart, id)
-        return FakeWorld(
-            chunks: FakeWorld.inTurn(chunks),
+        return FakeSystem(
+            chunks: FakeSystem.inTurn(chunks),
             answer: { call throws(APITransportError) in
                 if call.method == "POST" { return pendingStart }
                 if call.url.contains("/log?") { return try trouble.answer(Canned.json("")) }
@@ -59,7 +59,7 @@ import Vocabulary
         )
     }
 
-    @Test func `stretches are printed as they are, and one that is cut is not taken for the end`()
+    @Test func `ranges are printed verbatim, and a truncated one is not mistaken for the end`()
         async
     {
         let body = """
@@ -70,15 +70,15 @@ import Vocabulary
             {"next":17,"end":17}
 
             """
-        let whole = FakeWorld(answer: { _ in Canned.json(body) })
+        let whole = FakeSystem(answer: { _ in Canned.json(body) })
         #expect(await whole.rota("run", "logs", id) == .done)
         #expect(whole.output == "{\"n\":1}\nx\n-- killed\n")
-        let cut = FakeWorld(answer: { _ in Canned.json(String(body.prefix(28))) })
+        let cut = FakeSystem(answer: { _ in Canned.json(String(body.prefix(28))) })
         #expect(await cut.rota("run", "logs", id) == .unreachable)
     }
 
-    @Test func `the time for waiting ends a stream that stays open`() async {
-        let none = Trouble(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
+    @Test func `the wait timeout ends a stream that stays open`() async {
+        let none = FlakyMaster(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
         let fake = following(none, run: "running", chunks: [[Self.line(0, "one"), "HANG"]])
         let code = await fake.rota("job", "run", "etl", "--follow", "--timeout", "5s")
         #expect(code == .timedOut)
@@ -87,9 +87,9 @@ import Vocabulary
         #expect(fake.errors.contains("run \(id) is still running"))
     }
 
-    @Test func `a log is taken up again once its master is back`() async {
+    @Test func `a log is resumed once its master is back`() async {
         for status in [0, 503] {
-            let trouble = Trouble(calls: 1..<4) { () throws(APITransportError) in
+            let trouble = FlakyMaster(calls: 1..<4) { () throws(APITransportError) in
                 guard status > 0 else { throw .unreachable("refused") }
                 return Canned.problem(status, "Starting")
             }
@@ -99,21 +99,21 @@ import Vocabulary
             let fake = following(trouble, chunks: chunks)
             #expect(await fake.rota("job", "run", "etl", "--follow") == .done, "\(status)")
             #expect(fake.output == "one\ntwo\n")
-            let again = Trouble(calls: 1..<4, trouble.failure)
+            let again = FlakyMaster(calls: 1..<4, trouble.failure)
             let logs = following(again, chunks: chunks)
             #expect(await logs.rota("run", "logs", id, "-f") == .done, "\(status)")
             #expect(logs.output == "one\ntwo\n")
         }
     }
 
-    @Test func `a master that was never reached is given up at once, a lost one in time`() async {
-        let never = Trouble(calls: 0..<1_000) { () throws(APITransportError) in
+    @Test func `a master that was never reached fails at once, a lost one after a timeout`() async {
+        let never = FlakyMaster(calls: 0..<1_000) { () throws(APITransportError) in
             throw .unreachable("refused")
         }
         let fake = following(never, chunks: [])
         #expect(await fake.rota("run", "logs", id, "-f") == .unreachable)
         #expect(fake.calls.count == 1)
-        let lost = Trouble(calls: 1..<1_000, never.failure)
+        let lost = FlakyMaster(calls: 1..<1_000, never.failure)
         let other = following(lost, chunks: [[Self.line(0, "one"), "CUT"]])
         #expect(await other.rota("run", "logs", id, "-f") == .unreachable)
         #expect((50...70).contains(other.calls.count))
@@ -121,7 +121,7 @@ import Vocabulary
 
     @Test func `another master is asked for a log that the first cannot show`() async {
         let line = Self.line(0, "one") + "{\"end\":true}\n"
-        let fake = FakeWorld(
+        let fake = FakeSystem(
             environment: ["ROTA_URL": "http://m1,http://m2"],
             chunks: { $0.url.hasPrefix("http://m2") ? [line] : [] },
             answer: { call throws(APITransportError) in
@@ -133,11 +133,11 @@ import Vocabulary
         #expect(fake.output == "one\n")
     }
 
-    @Test func `waiting for the end outlives a master's restart, but not its own time`() async {
+    @Test func `waiting for the end survives a master's restart, but not its own timeout`() async {
         let (pendingStart, id) = (pendingStart, id)
         let running = Canned.json(Canned.list(Canned.run("running")))
-        func waiting(_ trouble: Trouble) -> FakeWorld {
-            FakeWorld(answer: { call throws(APITransportError) in
+        func waiting(_ trouble: FlakyMaster) -> FakeSystem {
+            FakeSystem(answer: { call throws(APITransportError) in
                 if call.method == "POST" { return pendingStart }
                 guard call.url.contains("/v1/runs/\(id)") else { return running }
                 return try trouble.answer(
@@ -148,24 +148,24 @@ import Vocabulary
         let refusal: @Sendable () throws(APITransportError) -> ClientResponse = {
             () throws(APITransportError) in throw .unreachable("refused")
         }
-        let short = waiting(Trouble(calls: 0..<3, refusal))
+        let short = waiting(FlakyMaster(calls: 0..<3, refusal))
         #expect(await short.rota("job", "run", "etl", "--wait") == .done)
-        let bounded = waiting(Trouble(calls: 0..<1_000, refusal))
+        let bounded = waiting(FlakyMaster(calls: 0..<1_000, refusal))
         #expect(await bounded.rota("job", "run", "etl", "--wait", "--timeout", "9s") == .timedOut)
         #expect(bounded.state.withLock { $0.waited } <= .seconds(9))
-        let long = waiting(Trouble(calls: 0..<1_000, refusal))
+        let long = waiting(FlakyMaster(calls: 0..<1_000, refusal))
         #expect(await long.rota("job", "run", "etl", "--wait") == .unreachable)
     }
 
-    @Test func `a search says what it has looked at`() async {
-        func hits(_ streams: [String], count: Int) -> FakeWorld {
+    @Test func `a search reports what it has scanned`() async {
+        func hits(_ streams: [String], count: Int) -> FakeSystem {
             let lines = streams.enumerated().map { number, stream in
                 #"{"o":\#(number),"t":"2026-11-20T12:00:00Z","s":"\#(stream)","l":"x\#(number)"}"#
             }
             let answer = """
                 {"count":\(count),"end":99,"hits":[\(lines.joined(separator: ","))]}
                 """
-            return FakeWorld(answer: { _ throws(APITransportError) in Canned.json(answer) })
+            return FakeSystem(answer: { _ throws(APITransportError) in Canned.json(answer) })
         }
         let whole = hits(["out", "err", "out"], count: 3)
         await whole.rota("run", "logs", id, "--grep", "x", "--stderr")

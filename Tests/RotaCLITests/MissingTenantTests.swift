@@ -1,11 +1,11 @@
 import RotaCLI
 import Testing
 
-@Suite struct `A command in a tenant that is not there` {
+@Suite struct `A command in a tenant that does not exist` {
     private let note = "note: there is no tenant shpo: did you mean shop?\n"
 
-    private func system(status: Int = 200, near: String? = "shop") -> FakeWorld {
-        FakeWorld(answer: { call in
+    private func system(status: Int = 200, near: String? = "shop") -> FakeSystem {
+        FakeSystem(answer: { call in
             var headers = [(name: "rota-no-tenant", value: "shpo")]
             if let near { headers.append((name: "rota-near-tenant", value: near)) }
             if call.method != "GET" { headers = [(name: "rota-new-tenant", value: "shpo")] }
@@ -27,7 +27,7 @@ import Testing
         #expect(!fake.output.contains("did you mean"))
     }
 
-    @Test func `does not say that all is well`() async {
+    @Test func `does not report that everything is healthy`() async {
         let fake = system(near: nil)
         await fake.rota(line: "status --tenant shpo")
         #expect(fake.output.hasSuffix(" · no such tenant\n"))

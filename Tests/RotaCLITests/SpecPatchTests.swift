@@ -6,7 +6,7 @@ import Vocabulary
 /// The `spec` that a command line sends last, to a master whose job `etl` has the spec `present`.
 private func sent(by words: [String], present: String = "{}") async throws -> Value {
     let job = Canned.json(#"{"name":"etl","version":1,"spec":\#(present)}"#)
-    let fake = FakeWorld(answer: { _ in job })
+    let fake = FakeSystem(answer: { _ in job })
     let line = words.map { "'\($0)'" }.joined(separator: " ")
     try #require(await fake.rota(line: line) == .done, "\(fake.errors)")
     return try #require(JSON.parse(fake.calls.last { !$0.body.isEmpty }?.body ?? [])["spec"])
@@ -41,7 +41,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("overlap=allow:0", #"{"overlap":"allow:0"}"#),
         ("timout.of.later=3", #"{"timout":{"of":{"later":3}}}"#),
     ])
-    func `goes by the shape at its path`(edit: String, patch: String) async throws {
+    func `follows the type at its path`(edit: String, patch: String) async throws {
         #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
     }
 
@@ -89,7 +89,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ["shell.environment.Y=1", #"shell={"environment":null}"#],
     ])
     func `is refused beside a key inside what it removes`(edits: [String]) async {
-        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        let fake = FakeSystem(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edits[0], edits[1]) != .done)
         #expect(
             fake.calls.isEmpty
@@ -102,7 +102,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #"shell.files={"a.py":{"file":"a.py"}}"#, #"shell.script={"file":"a.py"}"#,
     ])
     func `is refused if it names a file to read`(edit: String) async {
-        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        let fake = FakeSystem(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edit) == .usage)
         #expect(fake.calls.isEmpty && fake.errors.contains(#"cannot attach the file "a.py""#))
     }
@@ -122,7 +122,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("on-node", "where.nodes", "n1"), ("success", "shell.success", "2"),
         ("umask", "shell.umask", "027"), ("nice", "shell.nice", "5"),
     ])
-    func `takes what job add takes`(option: String, key: String, text: String) async throws {
+    func `accepts what job add accepts`(option: String, key: String, text: String) async throws {
         let added = try await sent(by: ["job", "add", "etl", "--shell=date", "--\(option)=\(text)"])
         let set = try await sent(by: ["job", "set", "etl", "shell.command=date", "\(key)=\(text)"])
         #expect(set == added)
@@ -140,7 +140,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #expect(try await sent(by: ["job", "set", "etl", edit], present: present) == json(patch))
     }
 
-    @Test func `of a tenant goes by the same shapes`() async throws {
+    @Test func `of a tenant follows the same types`() async throws {
         let edits = ["overlap=allow:3", "owner=7", "jobs=5", "zone=UTC", "description=1"]
         let expected: Value = [
             "description": "1", "quotas": ["jobs": 5],
@@ -156,7 +156,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("tenant set shop t", "time_zone= timeout= tokens= templates= timers="),
     ])
     func `is completed without a master`(line: String, keys: String) async {
-        let fake = FakeWorld()
+        let fake = FakeSystem()
         await fake.rota(line: "__complete -- \(line)")
         let offered = fake.output.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
         #expect(offered.joined(separator: " ") == keys)

@@ -17,8 +17,8 @@ import Vocabulary
         input: String = "",
         environment: [String: String] = [:],
         files: [String: String] = [:]
-    ) -> FakeWorld {
-        FakeWorld(
+    ) -> FakeSystem {
+        FakeSystem(
             environment: environment,
             terminals: terminals,
             input: input,
@@ -138,7 +138,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "jobs.txt")
     }
 
-    @Test func `what cannot be meant is refused before anything is asked`() async throws {
+    @Test func `invalid input is refused before any request`() async throws {
         let fake = fake([:])
         await fake.rota("job", "add", "Etl", "--shell", "true")
         await fake.rota("job", "add", "etl")
@@ -170,7 +170,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "refusals.txt")
     }
 
-    @Test func `a problem is told in three lines with its exit code`() async throws {
+    @Test func `a problem is printed in three lines with its exit code`() async throws {
         let fake = fake([
             "GET /v1/jobs/a": Canned.problem(401, "Not signed in", hint: "rota context show"),
             "GET /v1/jobs/b": Canned.problem(404, "There is no job b"),
@@ -200,12 +200,12 @@ import Vocabulary
     }
 
     @Test func `masters are asked in order, and a change is never sent twice`() async throws {
-        let answer: FakeWorld.Answer = { call throws(APITransportError) in
+        let answer: FakeSystem.Answer = { call throws(APITransportError) in
             if call.url.hasPrefix("http://m1") { throw .unreachable("refused") }
             if call.method == "POST" { throw .cut("reset") }
             return Canned.json(Canned.list(Canned.job("a")))
         }
-        let fake = FakeWorld(environment: ["ROTA_URL": "http://m1, http://m2/"], answer: answer)
+        let fake = FakeSystem(environment: ["ROTA_URL": "http://m1, http://m2/"], answer: answer)
         await fake.rota("job", "list", "-o", "name")
         await fake.rota("job", "pause", "a")
         try expectGolden(fake.transcript, named: "masters.txt")
@@ -246,7 +246,7 @@ import Vocabulary
         #expect(new.calls.map { $0.headers.contains { $0.name == "Rota-Min-Revision" } } == [false])
     }
 
-    @Test func `editing keeps the text if somebody else was faster`() async throws {
+    @Test func `editing keeps the text after a conflicting edit`() async throws {
         let job = Canned.json(Canned.job("etl"))
         let fake = fake([
             "GET /v1/jobs/etl": job,
@@ -263,7 +263,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "job-edit.txt")
     }
 
-    @Test func `apply shows the plan, asks where somebody can answer, and diff has its codes`()
+    @Test func `apply shows the plan and prompts if interactive, and diff has its exit codes`()
         async throws
     {
         let plan = """
@@ -313,12 +313,12 @@ import Vocabulary
     }
 
     @Test func `lists are read page by page`() async {
-        let answer: FakeWorld.Answer = { call throws(APITransportError) in
+        let answer: FakeSystem.Answer = { call throws(APITransportError) in
             let next = call.url.contains("cursor=x%2F2") ? "null" : "\"x/2\""
             let name = next == "null" ? "b" : "a"
             return Canned.json("{\"items\":[\(Canned.job(name))],\"next\":\(next)}")
         }
-        let fake = FakeWorld(answer: answer)
+        let fake = FakeSystem(answer: answer)
         await fake.rota("job", "list", "-o", "name")
         #expect(fake.output == "job/a\njob/b\n")
     }
@@ -398,9 +398,9 @@ import Vocabulary
         "jobs":2,"complete":true}
         """
 
-    @Test func `a master that has not looked at all jobs yet is asked on`() async throws {
+    @Test func `a master that has not scanned all jobs yet is asked to continue`() async throws {
         let count = Mutex(0)
-        let answer: FakeWorld.Answer = { _ throws(APITransportError) in
+        let answer: FakeSystem.Answer = { _ throws(APITransportError) in
             let asked = count.withLock { count in
                 count += 1
                 return count
@@ -410,7 +410,7 @@ import Vocabulary
                 "{\"items\":[],\"jobs\":\(asked * 1_000),\"complete\":\(isComplete)}"
             )
         }
-        let fake = FakeWorld(answer: answer)
+        let fake = FakeSystem(answer: answer)
         await fake.rota("next")
         try expectGolden(fake.transcript, named: "next-large.txt")
     }

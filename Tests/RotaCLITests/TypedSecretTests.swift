@@ -3,12 +3,16 @@ import RotaCLI
 import Testing
 
 @Suite struct `A secret that is typed` {
-    private func fake(typing input: String) -> FakeWorld {
+    private func fake(typing input: String) -> FakeSystem {
         let routes = ["POST /v1/apply": Canned.json(#"{"rev":"1.2"}"#)]
-        return FakeWorld(terminals: [.input, .errors], input: input, answer: Canned.routes(routes))
+        return FakeSystem(
+            terminals: [.input, .errors],
+            input: input,
+            answer: Canned.routes(routes)
+        )
     }
 
-    @Test func `is asked for, and shown by no trace`() async {
+    @Test func `is prompted for, and appears in no trace`() async {
         let fake = fake(typing: "hunter2\n")
         #expect(await fake.rota(line: "secret set db --verbose") == .done)
         #expect(fake.errors.contains("Value of db (not shown): \n"))
@@ -17,7 +21,7 @@ import Testing
     }
 
     @Test(arguments: ["one\ntwo", String(repeating: "x", count: 4_095) + "\n"])
-    func `is refused where the terminal may have cut it`(input: String) async {
+    func `is refused if the terminal may have truncated it`(input: String) async {
         let fake = fake(typing: input)
         #expect(await fake.rota(line: "secret set db") == .failed)
         #expect(fake.errors.contains("rota secret set db < FILE"))
@@ -28,7 +32,7 @@ import Testing
 @Test(arguments: ["channel add ops --type pagerduty --secret secret:a --yes", "apply -f - --yes"])
 func `a master without secrets is sent no channel that names one`(line: String) async {
     let channel = "{kind: channel, name: ops, spec: {type: slack, url: 'secret:a'}}"
-    let fake = FakeWorld(input: channel, answer: Canned.routes([:]))
+    let fake = FakeSystem(input: channel, answer: Canned.routes([:]))
     #expect(await fake.rota(line: line) == .failed)
     #expect(
         fake.errors.contains("does not support secrets")

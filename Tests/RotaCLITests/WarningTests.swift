@@ -8,8 +8,8 @@ import Testing
             + #""warnings":["mind the quote"]}]}"#
     )
 
-    private func system() -> FakeWorld {
-        FakeWorld(
+    private func system() -> FakeSystem {
+        FakeSystem(
             files: ["pay.yaml": "{name: pay, spec: {shell: date}}"],
             answer: Canned.routes([
                 "GET /v1/jobs/pay": job, "POST /v1/jobs": job, "PATCH /v1/jobs/pay": job,
@@ -22,7 +22,7 @@ import Testing
         "job add pay --shell date", "job rollback pay 1",
         "job add pay --shell date -o json", "apply -f pay.yaml", "diff -f pay.yaml",
     ])
-    func `is told once by each edit`(line: String) async {
+    func `is printed once by each edit`(line: String) async {
         let fake = system()
         await fake.rota(line: line)
         #expect(fake.errors == "! job/pay: mind the quote\n")
@@ -40,7 +40,7 @@ import Testing
             "GET /v1/jobs/pay/history": Canned.missing,
             "GET /v1/attention": Canned.json("{}", status: 400),
         ]
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
         #expect(fake.errors.isEmpty && fake.output.contains("pay"))
     }
@@ -52,12 +52,12 @@ import Testing
             "GET /v1/jobs/pay/history": Canned.json(#"{"items":[],"next":null}"#),
             "GET /v1/attention": Canned.json("{}", status: status),
         ]
-        let fake = FakeWorld(answer: Canned.routes(routes))
+        let fake = FakeSystem(answer: Canned.routes(routes))
         await fake.rota("job", "show", "pay")
         #expect(fake.errors.contains("The job's problems could not be read") == isWarned)
     }
 
-    @Test func `stands on the job's page`() async {
+    @Test func `appears on the job's page`() async {
         let fake = system()
         await fake.rota("job", "show", "pay")
         #expect(fake.output.contains("warning  mind the quote\n"))

@@ -12,7 +12,7 @@ import Vocabulary
     private let authority: PrivateAuthority
     private let server: SecureServer
     private let folder: TestFolder
-    private let world: RunFixture
+    private let fixture: RunFixture
 
     init() async throws {
         authority = try await PrivateAuthority()
@@ -21,7 +21,7 @@ import Vocabulary
         var rule = HostRule()
         rule.tenants["bank", default: .init()].secretFolders = [authority.folder]
         rule.tenants["shop", default: .init()].secretFolders = [folder.path("")]
-        world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
     }
 
     private func run(
@@ -33,7 +33,7 @@ import Vocabulary
         task.files.certificate = authority.file("client.pem")
         task.files.key = authority.file("client.key")
         try change(&task)
-        return try await world.run(.order(.http(task), tenant: tenant))
+        return try await fixture.run(.order(.http(task), tenant: tenant))
     }
 
     private func text(of name: String) throws -> String {
@@ -61,7 +61,7 @@ import Vocabulary
         #expect(try await run(as: "bank", use).reason.hasPrefix("tls.key: \(both) is not below"))
     }
 
-    @Test func `is needed also just after somebody has used its certificate`() async throws {
+    @Test func `is still required just after its certificate was used`() async throws {
         #expect(try await run(as: "bank").state == .succeeded)
         let report = try await run(as: "shop") {
             $0.files.key = try folder.write(text(of: "server.key"), to: "other.key")
@@ -69,7 +69,7 @@ import Vocabulary
         #expect(report.state == .failed, "\(report.reason)")
     }
 
-    @Test func `comes with certificates that are files, and no pipes`() async throws {
+    @Test func `comes with certificates that are regular files, not pipes`() async throws {
         let code = unsafe mkfifo(folder.path("pipe"), 0o600)
         try #require(code == 0)
         let reports = [

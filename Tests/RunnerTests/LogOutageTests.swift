@@ -1,4 +1,4 @@
-// Output while the log store is away: kept, tried again, and never twice.
+// Output during an outage of the log store is buffered, retried, and never stored twice.
 
 import Foundation
 import LockLease
@@ -22,36 +22,36 @@ struct LogOutageTests {
         }
     }
 
-    @Test(arguments: [FlakySink.Mood.away, .mute])
-    func `what is printed while the store is away is there once, in order`(
-        _ mood: FlakySink.Mood
+    @Test(arguments: [FlakySink.Availability.away, .mute])
+    func `output during a store outage is stored once, in order`(
+        _ availability: FlakySink.Availability
     ) async throws {
-        let world = try RunFixture(sink: sink)
-        let file = world.folder + "/go"
+        let fixture = try RunFixture(sink: sink)
+        let file = fixture.folder + "/go"
         let order = waiting(for: file, then: "seq 1 2000; sleep 0.3; seq 2001 4000")
-        await world.manager.start(order)
+        await fixture.manager.start(order)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 7
         }
-        sink.mood = mood
+        sink.availability = availability
         try Data().write(to: URL(filePath: file))
-        #expect(try await world.report(of: order).state == .succeeded)
+        #expect(try await fixture.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
-        #expect(await world.manager.hasFailedAppend)
-        sink.mood = .well
+        #expect(await fixture.manager.hasFailedAppend)
+        sink.availability = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
-        #expect(try await world.log(of: order) == expected)
+        #expect(try await fixture.log(of: order) == expected)
     }
 
-    @Test func `of too much output head and tail are kept, and the run is not held up`()
+    @Test func `excess output keeps its head and tail, and does not block the run`()
         async throws
     {
-        sink.mood = .away
-        let world = try RunFixture(sink: sink)
+        sink.availability = .away
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("seq 1 700000; echo end") { $0.keep.logBytes = 64 << 20 }
-        #expect(try await world.run(order).state == .succeeded)
-        sink.mood = .well
-        let lines = try await world.log(of: order)
+        #expect(try await fixture.run(order).state == .succeeded)
+        sink.availability = .well
+        let lines = try await fixture.log(of: order)
         #expect(lines.prefix(3) == ["out 1", "out 2", "out 3"])
         #expect(lines.suffix(2) == ["out 700000", "out end"])
         let notes = lines.filter { $0.hasPrefix("note ") }
@@ -62,34 +62,34 @@ struct LogOutageTests {
         #expect(said == printed - kept)
     }
 
-    @Test func `a log that cannot be closed is closed later, and its run not forgotten before`()
+    @Test func `a log that cannot be closed is closed later, and its run is kept until then`()
         async throws
     {
-        sink.mood = .unclosing
-        let world = try RunFixture(sink: sink)
+        sink.availability = .unclosing
+        let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
-        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await fixture.run(order).state == .succeeded)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        #expect(await world.manager.isWriting)
-        #expect(world.journal == [order.grant.run.text])
-        sink.mood = .well
-        #expect(try await world.log(of: order) == ["out a"])
-        try await requireEventually { world.journal.isEmpty }
+        #expect(await fixture.manager.isWriting)
+        #expect(fixture.journal == [order.grant.run.text])
+        sink.availability = .well
+        #expect(try await fixture.log(of: order) == ["out a"])
+        try await requireEventually { fixture.journal.isEmpty }
     }
 
     @Test func `a log that a runner reported and did not close is closed by the next`()
         async throws
     {
-        sink.mood = .unclosing
+        sink.availability = .unclosing
         let first = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         _ = try await first.run(order)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        // The first life goes on trying, at a sink that stays away.
+        // The first runner keeps retrying at a sink that stays unavailable.
         let second = try RunFixture(sink: sink.logs, folder: first.folder)
         #expect(await second.manager.adoptOrphans() == 0)
         let log = try await second.log(of: order)
@@ -110,7 +110,7 @@ struct LogOutageTests {
     }
 }
 
-/// One log and a sink that is away, by a clock that the test holds.
+/// One log and an unavailable sink, with a clock that the test controls.
 @Suite struct RunLogTests {
     private let run = RunID("01RUN0000000000000000000A")
     private var now = MonotonicInstant(sinceBoot: .seconds(1))
@@ -148,7 +148,9 @@ struct LogOutageTests {
         return batch.lines.map { String(decoding: $0.text, as: UTF8.self) }
     }
 
-    @Test mutating func `pauses grow, and every try is the same batch at the same place`() throws {
+    @Test mutating func `retries back off, and each sends the same batch at the same offset`()
+        throws
+    {
         try begin("first")
         print("second")
         var pauses: [Duration] = []
@@ -171,7 +173,7 @@ struct LogOutageTests {
         #expect(pauses.last == .seconds(5))
     }
 
-    @Test mutating func `a log is given up a minute after its run, and ended when it can be`()
+    @Test mutating func `a log is abandoned a minute after its run, and closed when possible`()
         throws
     {
         try begin("first")
@@ -206,7 +208,7 @@ struct LogOutageTests {
         }
     }
 
-    @Test mutating func `what a store has lost is said, and the log goes on`() throws {
+    @Test mutating func `output that a store has lost is reported, and the log continues`() throws {
         try begin("first")
         print("second")
         let work = try next()
@@ -246,7 +248,7 @@ struct LogOutageTests {
         #expect(log.isComplete && log.lostBytes == 0)
     }
 
-    @Test mutating func `a sink that fails does not hold the task up, one that is slow does`()
+    @Test mutating func `a failing sink does not block the task, but a slow one does`()
         throws
     {
         try begin("first")

@@ -1,4 +1,4 @@
-// What a previous life left behind is ended, and nobody else.
+// The leftover processes of a previous runner are terminated, and no others.
 
 import Foundation
 import LockLease
@@ -25,14 +25,16 @@ final class RunOrphanTests: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test func `leftover trees of a previous life are ended and their logs closed`() async throws {
+    @Test func `leftover trees of a previous runner are terminated and their logs closed`()
+        async throws
+    {
         let first = try RunFixture(folder: folder)
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.05; done")
         await first.manager.start(order)
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
-        // The first life still hears of its run's end, so the second has a log of its own.
+        // The first runner still sees its run's end, so the second has its own log.
         let second = try RunFixture(folder: folder)
         try await second.sink.open(order.grant.run, job: order.grant.key.job, keep: Retention())
         #expect(await second.manager.adoptOrphans() == 1)
@@ -43,13 +45,14 @@ final class RunOrphanTests: Sendable {
         let report = try await second.report(of: order)
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended")
-        // The first life notes the end as well, in the same file, and forgets it once it is told.
+        // The first runner also records the end in the same file, and forgets it once it is
+        // reported.
         _ = try await first.report(of: order)
         try await requireEventually { second.journal.isEmpty }
         #expect(await second.manager.adoptOrphans() == 0)
     }
 
-    @Test func `a process id that was used again is left alone`() async throws {
+    @Test func `a reused process id is left alone`() async throws {
         let child = try ChildProcess.spawn(
             ChildCommand(program: "/bin/sleep", arguments: ["68"]),
             on: loop
@@ -60,9 +63,9 @@ final class RunOrphanTests: Sendable {
         try note("01OTHERSTART \(ours)", "01OTHERSTART {\(leader):1}")
         try note("01OTHERBOOT {\"boot\":\"no\"}", "01OTHERBOOT {\(leader):\(entry.startTime)}")
         try note("01EMPTY {}", "01TORN \(ours)", "01TORN {\"pid\":1,\"start\":no", "01T")
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 0)
-        try await requireEventually { world.journal.isEmpty }
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 0)
+        try await requireEventually { fixture.journal.isEmpty }
         #expect(ProcessTable.entry(of: child.processID)?.isZombie == false)
         child.endTree(.kill)
         try await reap(child)
@@ -84,8 +87,8 @@ final class RunOrphanTests: Sendable {
             ProcessTable.variable("ROTA_RUN_ID", of: child.processID) == "\(run)"
         }
         try note("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(child.isTreeGone())
         try await reap(child)
     }
@@ -123,13 +126,13 @@ final class RunOrphanTests: Sendable {
             "\(run) {\"boot\":\"\(ProcessTable.bootID)\"}",
             "\(run) {\"pid\":\(leader.processID),\"start\":\(leader.startTime)}"
         )
-        let world = try RunFixture(folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(ProcessTable.entry(of: daemon)?.isZombie ?? true)
-        #expect(world.journal.isEmpty)
+        #expect(fixture.journal.isEmpty)
     }
 
-    @Test func `one look at the marks serves all runs`() throws {
+    @Test func `one scan of the process marks serves all runs`() throws {
         let boot = "{\"boot\":\"\(ProcessTable.bootID)\"}"
         for number in 0..<50 { try note("01R\(number) \(boot)") }
         let journal = try RunJournal(dataFolder: folder)
@@ -147,7 +150,7 @@ final class RunOrphanTests: Sendable {
         #expect(Set(found.map(\.processID)) == Set(1...9) && asked == 9)
     }
 
-    @Test func `nothing is gone as long as it cannot be looked at`() throws {
+    @Test func `no process counts as gone while it cannot be inspected`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let entry = RunJournal.Entry(run: RunID("01X"), bootID: ProcessTable.bootID)
         let orphans = Orphans(runs: [entry], groups: [], journal: journal)
@@ -162,7 +165,7 @@ final class RunOrphanTests: Sendable {
         }
     }
 
-    @Test(.needsCgroups) func `cgroups of a previous life are emptied and removed`()
+    @Test(.needsCgroups) func `cgroups of a previous runner are emptied and removed`()
         async throws
     {
         let root = try CgroupRoot(named: "rota-orphans", of: folder)
@@ -176,8 +179,8 @@ final class RunOrphanTests: Sendable {
         command.cgroup = try root.makeFolder(named: "01UNNOTED")
         _ = try root.makeFolder(named: "01EMPTY")
         let child = try ChildProcess.spawn(command, on: loop) { _ in }
-        let world = try RunFixture(host: TaskHost(cgroups: root), folder: folder)
-        #expect(await world.manager.adoptOrphans() == 1)
+        let fixture = try RunFixture(host: TaskHost(cgroups: root), folder: folder)
+        #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(root.folders.isEmpty)
         #expect(ProcessTable.entry(of: child.processID)?.isZombie ?? true)
         try await reap(child)

@@ -13,12 +13,12 @@ import Vocabulary
 
 /// What a test of a channel leaves in the log of messages, which readers see.
 @Suite(.tags(.integration)) final class SenderMaskTests {
-    private final class Seen: Sendable {
+    private final class RecordedRequests: Sendable {
         let value = Mutex<String?>(nil)
     }
 
     /// Those of the last request.
-    private let credentials = Seen()
+    private let credentials = RecordedRequests()
     private let folder = NSTemporaryDirectory() + "secrets-" + UUID().uuidString
     /// Repeats the path and the credentials of each request.
     private let server: HTTPServer
@@ -49,7 +49,7 @@ import Vocabulary
             secrets: SecretResolver(folders: [folder]),
             addresses: try AddressRule("")
         )
-        let world = try RunFixture(host: host)
+        let fixture = try RunFixture(host: host)
         var message = Message(
             key: ["test"],
             tenant: "acme",
@@ -64,8 +64,8 @@ import Vocabulary
             secrets: DecryptedSecrets(secrets)
         )
         let delivery = try #require(MessageDelivery(sent.value))
-        defer { withExtendedLifetime(world) {} }
-        return await world.manager.sender.send(delivery)
+        defer { withExtendedLifetime(fixture) {} }
+        return await fixture.manager.sender.send(delivery)
     }
 
     @Test(arguments: ["alertmanager", "slack"])
@@ -112,7 +112,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["url", "secret"])
-    func `a file that cannot be had is called by its field`(field: String) async throws {
+    func `an unreadable file is identified by its field`(field: String) async throws {
         let spec: Value = ["type": "webhook", "url": .string("http://127.0.0.1:\(server.port)")]
         let attempt = try await test(spec.with([field: .string("file:\(folder)/missing")]))
         #expect(attempt.response.hasPrefix("the channel's \(field): "), "\(attempt.response)")

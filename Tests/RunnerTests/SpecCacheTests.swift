@@ -1,12 +1,12 @@
-// Specs that are remembered on their way to the runner.
+// Specs that are cached on their way to the runner.
 
 import Testing
 import Vocabulary
 
 @testable import Runner
 
-@Suite struct `Remembered specs` {
-    @Test func `are never taken for others, however alike`() throws {
+@Suite struct `Cached specs` {
+    @Test func `are never confused with similar ones`() throws {
         let writer = SpecCache()
         let reader = SpecCache()
         // The first two are equal as strings, and name different files.

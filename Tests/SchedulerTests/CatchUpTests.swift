@@ -3,7 +3,7 @@ import Scheduler
 import Testing
 import Vocabulary
 
-/// Missed runs: at what pace they are made up for, and what becomes of a day slept through.
+/// Missed runs: the rate at which they are caught up, and what happens after a day's suspend.
 @Suite struct `Catching up` {
     private func settings(rate: Int) -> SchedulerSettings {
         var settings = SchedulerSettings()
@@ -13,7 +13,7 @@ import Vocabulary
 
     private func time(_ seconds: Double) -> Instant { Transcript.instant(seconds) }
 
-    @Test func `goes at its rate, a second's worth at once`() {
+    @Test func `follows the catch-up rate, in bursts of one second's runs`() {
         var node = Transcript.node(slots: 100, settings: settings(rate: 4))
         let all = Transcript.entry { $0.spec.misfire = .all(limit: 100) }
         _ = node.at(1, .put([all]))
@@ -30,7 +30,7 @@ import Vocabulary
         #expect(node.plan("c3")?.items.count == 1 && last.contains("start job 60"), "\(last)")
     }
 
-    @Test func `comes after what is on time`() {
+    @Test func `yields to runs that are on time`() {
         var node = Transcript.node(slots: 100, settings: settings(rate: 1))
         let all = Transcript.entry("a-late") { $0.spec.misfire = .all(limit: 100) }
         let latest = Transcript.entry("b-late") { $0.spec.misfire = .latest }
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(line.hasPrefix("claim c1: job 1→80 -1..80×8 misfire"), "\(line)")
     }
 
-    @Test func `is left to whoever is at it, as long as it gets on`() {
+    @Test func `is left to the node that began it, while that node makes progress`() {
         var second = Transcript.node(1, of: 2)
         let uid = UID("job")
         _ = second.at(1, .put([Transcript.entry(created: -500)]))
@@ -62,11 +62,11 @@ import Vocabulary
         let wait = second.at(1.51, .cursors([uid: time(-350)]))
         #expect(wait.hasPrefix("wake 1.7") || wait.hasPrefix("wake 1.8"), "\(wait)")
         #expect(second.at(1.9, .deadlineReached).hasPrefix("read job"))
-        // It did not get on: somebody has to.
+        // It made no progress, so another node has to.
         #expect(second.at(1.91, .cursors([uid: time(-350)])).hasPrefix("claim c1: job -350"))
     }
 
-    @Test func `of several runs is left to the first, until it is gone or passes`() {
+    @Test func `of several runs is left to the first-ranked node until it dies or passes`() {
         let uid = UID("job")
         let names = (0..<2).map { NodeName("node-\($0)") }
         let ranked = VirtualShard(of: uid).ranked(names)
@@ -91,7 +91,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(pausedSince: -400.0, isPatient: false), (-390, true)])
-    func `of a pause is no reason to wait for the first`(since: Double, isPatient: Bool) {
+    func `of a pause does not wait for the first-ranked node`(since: Double, isPatient: Bool) {
         var second = Transcript.node(1, of: 2)
         let all = Transcript.entry(created: -500) { job in
             job.spec.misfire = .all(limit: 3)
@@ -102,7 +102,7 @@ import Vocabulary
         #expect(line.hasPrefix(isPatient ? "wake 61.010" : "wake 1."), "\(line)")
     }
 
-    @Test func `a clock that is set forward is like a sleep, and back again repeats nothing`() {
+    @Test func `treats a forward clock jump as a suspend, and repeats nothing on a jump back`() {
         var node = Transcript.node()
         _ = node.at(1, .put([Transcript.entry()]))
         _ = node.at(10, .deadlineReached)
@@ -121,7 +121,7 @@ import Vocabulary
 
     // MARK: A day
 
-    private struct Sleeper {
+    private struct SuspendCase {
         let misfire: MisfirePolicy
         var storeLoss = StoreLossPolicy.hold
         var window = Duration.seconds(90_000)
@@ -130,26 +130,26 @@ import Vocabulary
     }
 
     /// Of 24 hourly instants the newest lies 46 minutes back when the nodes wake up.
-    private static let sleepers: [Sleeper] = [
-        Sleeper(misfire: .latest, runs: 1, skips: [.misfire: 23]),
-        Sleeper(misfire: .skip, runs: 0, skips: [.misfire: 24]),
-        Sleeper(misfire: .all(limit: 5), runs: 5, skips: [.limit: 19]),
-        Sleeper(misfire: .all(limit: 100), runs: 24, skips: [:]),
-        Sleeper(
+    private static let suspendCases: [SuspendCase] = [
+        SuspendCase(misfire: .latest, runs: 1, skips: [.misfire: 23]),
+        SuspendCase(misfire: .skip, runs: 0, skips: [.misfire: 24]),
+        SuspendCase(misfire: .all(limit: 5), runs: 5, skips: [.limit: 19]),
+        SuspendCase(misfire: .all(limit: 100), runs: 24, skips: [:]),
+        SuspendCase(
             misfire: .all(limit: 100),
             window: .seconds(7_200),
             runs: 2,
             skips: [.window: 22]
         ),
-        Sleeper(misfire: .latest, window: .seconds(60), runs: 0, skips: [.window: 24]),
-        Sleeper(misfire: .latest, storeLoss: .skip, runs: 0, skips: [.store: 24]),
-        Sleeper(misfire: .all(limit: 100), storeLoss: .skip, runs: 0, skips: [.store: 24]),
+        SuspendCase(misfire: .latest, window: .seconds(60), runs: 0, skips: [.window: 24]),
+        SuspendCase(misfire: .latest, storeLoss: .skip, runs: 0, skips: [.store: 24]),
+        SuspendCase(misfire: .all(limit: 100), storeLoss: .skip, runs: 0, skips: [.store: 24]),
     ]
 
     @Test(arguments: [1, 3])
-    func `gives every instant of a day that was slept through its verdict`(_ nodes: Int) {
+    func `gives a verdict to every scheduled time of a day-long suspend`(_ nodes: Int) {
         var fleet = Fleet(nodes: nodes, seed: 11)
-        for (number, sleeper) in Self.sleepers.enumerated() {
+        for (number, sleeper) in Self.suspendCases.enumerated() {
             fleet.edit(UID("hourly-\(number)"), period: 3_600, isPaused: false) {
                 $0.misfire = sleeper.misfire
                 $0.storeLoss = sleeper.storeLoss
@@ -165,7 +165,7 @@ import Vocabulary
         fleet.run(until: day + 5_000)
         #expect(fleet.starts.isEmpty)
         fleet.run(until: day + 300_000)
-        for (number, sleeper) in Self.sleepers.enumerated() {
+        for (number, sleeper) in Self.suspendCases.enumerated() {
             let row = fleet.store.jobs[UID("hourly-\(number)")]
             let runs = row?.runs.count ?? 0
             var skips: [SkipReason: Int] = [:]

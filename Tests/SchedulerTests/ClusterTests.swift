@@ -14,7 +14,7 @@ import Vocabulary
         return Job(spec: spec)
     }
 
-    @Test func `in health starts everything once, in time, with about one write a run`()
+    @Test func `without faults starts each run once, on time, with about one write`()
         async throws
     {
         let cluster = try await Simulation(nodes: 5, seed: 1)
@@ -29,7 +29,7 @@ import Vocabulary
         #expect(Double(cluster.claims) <= 1.2 * Double(cluster.starts.count))
     }
 
-    @Test func `covers a dead first within a second`() async throws {
+    @Test func `takes over from a dead first-ranked node within a second`() async throws {
         let cluster = try await Simulation(nodes: 3, seed: 2)
         for number in 0..<12 { try await cluster.put(job("* * * * * *"), named: "job-\(number)") }
         try await cluster.run(through: 10_000)
@@ -42,23 +42,23 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `never starts anything twice nor forgets an instant, whatever fails`() async throws {
+    func `never starts a run twice or loses a scheduled time under faults`() async throws {
         for seed in UInt64(0)..<15 {
-            let cluster = try await storm(seed: seed)
+            let cluster = try await runWithFaults(seed: seed)
             let doubles = cluster.starts.filter { $0.value > 1 }
             #expect(doubles.isEmpty, "seed \(seed): \(doubles)")
             try await checkVerdicts(cluster, seed: seed)
         }
     }
 
-    @Test func `is the same run under the same seed`() async throws {
-        let (one, other) = (try await storm(seed: 7), try await storm(seed: 7))
+    @Test func `is deterministic for a given seed`() async throws {
+        let (one, other) = (try await runWithFaults(seed: 7), try await runWithFaults(seed: 7))
         #expect(one.trace == other.trace)
         #expect(one.starts == other.starts)
     }
 
     /// Ninety seconds of faults, then thirty of health.
-    private func storm(seed: UInt64) async throws -> Simulation {
+    private func runWithFaults(seed: UInt64) async throws -> Simulation {
         var random = SeededGenerator(seed: seed &* 977)
         var faults = Simulation.Faults()
         faults.refused = .random(in: 0...10, using: &random)

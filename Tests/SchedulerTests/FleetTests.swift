@@ -13,7 +13,7 @@ import Vocabulary
         return fleet
     }
 
-    @Test func `in health writes once a run, starts at once and reads nothing`() {
+    @Test func `without faults writes once per run, starts at once and reads nothing`() {
         var fleet = fleet(6, seed: 1, jobs: (0..<40).map { [1, 2, 5, 10][$0 % 4] })
         fleet.run(until: 5_000)
         let (wins, losses, reads) = (fleet.store.wins, fleet.store.losses, fleet.reads)
@@ -42,7 +42,7 @@ import Vocabulary
         #expect(fleet.wakes == 3 * 60)
     }
 
-    @Test func `covers a dead first within a second, though everybody thinks it alive`() {
+    @Test func `takes over within a second from a dead node that is believed alive`() {
         for seed in UInt64(0)..<20 {
             var fleet = fleet(4, seed: seed, jobs: Array(repeating: 1, count: 24))
             fleet.run(until: 4_990)
@@ -56,7 +56,7 @@ import Vocabulary
         }
     }
 
-    @Test func `loses nothing when a dead node's note lied`() {
+    @Test func `loses nothing when a dead node's announcement was wrong`() {
         var fleet = fleet(3, seed: 4, jobs: [1])
         fleet.edit(UID("rare"), period: 3_600, isPaused: false) { _ in }
         fleet.run(until: 2_000)
@@ -93,9 +93,9 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `starts nothing twice and decides everything once, whatever fails`() {
+    func `starts nothing twice and decides each scheduled time once under faults`() {
         for seed in UInt64(0)..<200 {
-            let fleet = storm(seed)
+            let fleet = runWithFaults(seed)
             let doubles = fleet.starts.filter { $0.value != 1 }
             #expect(doubles.isEmpty, "seed \(seed)")
             #expect(fleet.violations.prefix(3) == [], "seed \(seed)")
@@ -107,18 +107,18 @@ import Vocabulary
         }
     }
 
-    @Test func `goes the same way under the same seed`() {
+    @Test func `is deterministic for a given seed`() {
         for seed in UInt64(3)..<6 {
-            let (one, other) = (storm(seed), storm(seed))
+            let (one, other) = (runWithFaults(seed), runWithFaults(seed))
             #expect(one.trace == other.trace)
             #expect(one.starts == other.starts)
             #expect(one.reads == other.reads)
         }
-        #expect(storm(3).trace != storm(4).trace)
+        #expect(runWithFaults(3).trace != runWithFaults(4).trace)
     }
 
     /// A minute of faults, edits and outages, then twenty seconds of health.
-    private func storm(_ seed: UInt64) -> Fleet {
+    private func runWithFaults(_ seed: UInt64) -> Fleet {
         var random = SeededGenerator(seed: seed &* 7_919 &+ 1)
         func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &random) }
         var faults = FleetFaults()
@@ -196,7 +196,7 @@ enum Judge {
 
     private static func faults(
         of uid: UID,
-        _ row: StoreOfTheFleet.JobRow,
+        _ row: FleetStore.JobRow,
         _ fleet: Fleet
     ) -> [String] {
         var faults: [String] = []
@@ -242,7 +242,7 @@ enum Judge {
     /// Whether the edit in force at `moment` said that `instant` would be due.
     private static func isDue(
         _ instant: Instant,
-        in row: StoreOfTheFleet.JobRow,
+        in row: FleetStore.JobRow,
         by moment: Instant
     ) -> Bool {
         // Of the same millisecond, a claim may have come before the edit.
@@ -255,7 +255,7 @@ enum Judge {
 
     /// Second by second: what the edit in force then said.
     private static func due(
-        of row: StoreOfTheFleet.JobRow,
+        of row: FleetStore.JobRow,
         through end: Instant
     ) -> [(instant: Instant, isPaused: Bool)] {
         guard let first = row.edits.first?.at, first < end else { return [] }

@@ -1,10 +1,10 @@
-// A store in a few dozen lines, with what the fleet's judge has to know afterwards.
+// A minimal store, which records what the fleet's checks need afterwards.
 
 import LockLease
 import Vocabulary
 
 /// Cursors, revisions, sessions and pending starts; the rules of a claim, and nothing else.
-struct StoreOfTheFleet {
+struct FleetStore {
     /// One state of a job as committed: what the judge works out the truth from.
     struct Edit {
         let at: Instant
@@ -55,7 +55,7 @@ struct StoreOfTheFleet {
         return sessions
     }
 
-    /// Answers whether the session lives.
+    /// Returns whether the session is alive.
     mutating func renew(_ session: Int, at now: Instant) -> Bool {
         guard isLive(session, at: now) else { return false }
         renewals[session] = now

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Tenants on one node` {
-    private let crowd = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
+    private let manyJobs = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
 
     private var stranger: JobEntry {
         var entry = Transcript.entry("zebra", every: 60)
@@ -12,9 +12,9 @@ import Vocabulary
         return entry
     }
 
-    @Test func `take turns, so that a crowd delays nobody else`() {
+    @Test func `take turns, so that one with many jobs delays no other`() {
         var node = Transcript.node(slots: 2)
-        _ = node.at(1, .put(crowd + [stranger]))
+        _ = node.at(1, .put(manyJobs + [stranger]))
         _ = node.at(60, .deadlineReached)
         #expect(node.plan("c1")?.items.map(\.job.text).sorted() == ["job-100", "zebra"])
     }
@@ -29,16 +29,16 @@ import Vocabulary
         )
     }
 
-    @Test func `are claimed only if it serves them, and it settles nothing for the others`() {
+    @Test func `are claimed only if the node serves them, and others are not settled`() {
         var node = Transcript.node()
         _ = node.at(0, members(1, serving: [NodeName("node-0"): "small"]))
-        _ = node.at(1, .put([crowd[0], stranger]))
+        _ = node.at(1, .put([manyJobs[0], stranger]))
         _ = node.at(60, .deadlineReached)
         #expect(node.plan("c1")?.items.map(\.job.text) == ["zebra"])
         #expect(node.at(60, won: "c1") == "start zebra 60; wake 120")
     }
 
-    @Test func `are claimed at once where the node before serves others`() {
+    @Test func `are claimed at once if the higher-ranked node does not serve them`() {
         let names = ["node-0", "node-1"].map { NodeName($0) }
         let first = VirtualShard(of: UID("job")).ranked(names)[0]
         var node = Transcript.node(1, of: 2)
@@ -47,16 +47,16 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
     }
 
-    @Test func `ask for a handful at a time while they are at their quota`() {
+    @Test func `claim only a few runs at a time while they are at their quota`() {
         var node = Transcript.node(slots: 1_000)
-        _ = node.at(1, .put(crowd))
+        _ = node.at(1, .put(manyJobs))
         _ = node.at(60, .deadlineReached)
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
         // The handful of 32 takes two claims.
-        #expect(node.plan("c2")?.items.map(\.job) == crowd[..<16].map(\.uid))
+        #expect(node.plan("c2")?.items.map(\.job) == manyJobs[..<16].map(\.uid))
         _ = node.at(60.5, won: "c2") { $0.map { _ in .overQuota } }
-        #expect(node.plan("c3")?.items.map(\.job) == crowd[16..<32].map(\.uid))
+        #expect(node.plan("c3")?.items.map(\.job) == manyJobs[16..<32].map(\.uid))
         #expect(node.at(60.5, won: "c3") { $0.map { _ in .overQuota } } == "wake 60.661")
         _ = node.at(61, .deadlineReached)
         #expect((node.at(61, won: "c4") + node.at(61, won: "c5")).contains("job-132 1→60"))

@@ -45,7 +45,7 @@ final class Gate: Sendable {
 
 /// A copy of the list in memory that remembers when it got where.
 final class MemoryList: ReplicatedList {
-    /// Whoever reads a page of the whole list passes here.
+    /// Every read of a page of the whole list passes this gate.
     let pages = Gate()
 
     private struct State {
@@ -199,7 +199,7 @@ final class MemoryList: ReplicatedList {
     }
 }
 
-/// A list on its way into a ``MemoryList``.
+/// A snapshot that is being installed into a ``MemoryList``.
 actor MemoryInstallation: ListInstallation {
     private var done = InstallProgress()
     private(set) var records: [ObjectKey: ObjectRecord] = [:]
@@ -222,8 +222,8 @@ actor MemoryInstallation: ListInstallation {
     }
 }
 
-/// Everything a driver told its shell.
-final class NewsLog: Sendable {
+/// Everything that a driver reported to its shell.
+final class DriverEventLog: Sendable {
     private let news = Mutex<[GossipUpdate]>([])
 
     var all: [GossipUpdate] { news.withLock(\.self) }
@@ -245,13 +245,13 @@ struct Peer {
     let name: NodeName
     let driver: GossipDriver
     let list: MemoryList
-    let news: NewsLog
+    let news: DriverEventLog
 
     var address: String { "127.0.0.1:\(driver.boundPort)" }
 }
 
-/// Peers of one test, in a folder that goes with it.
-final class Yard {
+/// The peers of one test, in a folder that is removed with this object.
+final class PeerCluster {
     let folder: String
     let key = SecretKey.random()
     private(set) var peers: [Peer] = []
@@ -288,7 +288,7 @@ final class Yard {
         adjust: (inout GossipSettings) -> Void = { _ in }
     ) async throws -> Peer {
         let known = seeds ?? peers.first.map { [$0.address] } ?? []
-        let news = NewsLog()
+        let news = DriverEventLog()
         var settings = settings(name, key: key, seeds: known)
         adjust(&settings)
         let driver = try GossipDriver(
@@ -308,7 +308,7 @@ final class Yard {
     }
 }
 
-/// Whether `condition` comes true within `limit`; looks again whenever others have run.
+/// Whether `condition` becomes true within `limit`; rechecks whenever other tasks have run.
 func eventually(
     within limit: Duration = .deadline,
     _ condition: () async -> Bool
@@ -316,9 +316,9 @@ func eventually(
     let deadline = SystemClock.monotonic.advanced(by: limit)
     while SystemClock.monotonic < deadline {
         if await condition() { return true }
-        // Two milliseconds of somebody else's turn; the deadline, not this, decides.
+        // Yields for two milliseconds; only the deadline decides the result.
         await withCheckedContinuation { continuation in
-            Clockwork.loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(2))) {
+            SharedLoop.loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(2))) {
                 continuation.resume()
             }
         }
@@ -326,7 +326,7 @@ func eventually(
     return await condition()
 }
 
-private enum Clockwork {
+private enum SharedLoop {
     static let loop = EventLoop(name: "test-clock")
 }
 

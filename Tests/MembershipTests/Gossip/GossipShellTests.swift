@@ -7,18 +7,18 @@ import Vocabulary
 
 @testable import Membership
 
-/// What the shell does beside the machine; these are to catch a list's own news that stays
-/// at home, a place for a guest that is never given back, a host that is there and not told of.
+/// What the shell does around the machine; guards against local changes that are not forwarded, a
+/// transfer slot that is never released, and a reachable host that is not reported.
 @Suite(.tags(.integration), .serialized)
 struct `A gossip shell` {
     @Test(arguments: [1, 7, 60, 300])
-    func `passes on what its list got by itself`(count: Int) async throws {
-        let yard = try Yard()
-        // Nobody hears of it by being asked whether it is alive.
+    func `forwards changes that its list received by another path`(count: Int) async throws {
+        let testCluster = try PeerCluster()
+        // No member learns of it through a probe.
         for name in ["a", "b", "c"] {
-            try await yard.start(name) { $0.tuning.probeInterval = .seconds(3_600) }
+            try await testCluster.start(name) { $0.tuning.probeInterval = .seconds(3_600) }
         }
-        let peers = yard.peers
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 3 } })
         let first = peers[0]
         for _ in 0..<count { _ = try await first.list.apply([first.list.next()]) }
@@ -27,27 +27,27 @@ struct `A gossip shell` {
             await eventually { peers.allSatisfy { $0.list.current == first.list.current } }
         )
         #expect(peers.allSatisfy { $0.list.records == first.list.records })
-        // The news of one is no news to it when the others have it, nor is what is long past.
+        // A change that the others already have is not forwarded, nor is an old one.
         for peer in peers { peer.driver.listMoved(to: peer.list.current) }
         peers[1].driver.listMoved(to: .start)
         let next = peers[2].list.next()
         _ = try await peers[2].list.apply([next])
         peers[2].driver.listMoved(to: next.position)
         #expect(await eventually { peers.allSatisfy { $0.list.current == next.position } })
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
-    @Test func `sends two whole lists at a time, and says to others that it is busy`() async throws
+    @Test func `sends two snapshots at a time, and tells other peers that it is busy`() async throws
     {
-        let yard = try Yard()
-        let full = try await yard.start("full")
+        let testCluster = try PeerCluster()
+        let full = try await testCluster.start("full")
         for _ in 0..<10 { _ = try await full.list.apply([full.list.next()]) }
         let address = try #require(SocketAddress(full.address))
         let loop = EventLoop(name: "guest")
         defer { loop.stop() }
         let guest = StreamService(
             loop: loop,
-            keys: GossipKeys(key: yard.key, clusterID: "test"),
+            keys: GossipKeys(key: testCluster.key, clusterID: "test"),
             list: MemoryList(),
             name: NodeName("guest")
         )
@@ -72,21 +72,21 @@ struct `A gossip shell` {
             }
             #expect(chunk.count == 10 && chunk.position == full.list.current)
         }
-        // Both hang up in the middle; somebody else has their places.
+        // Both disconnect in the middle, and other peers get their slots.
         #expect(await eventually { if case .chunk? = await ask() { true } else { false } })
         await guest.closeAll()
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 
-    @Test func `is patient with a silent member whose host takes streams`() async throws {
-        let yard = try Yard()
+    @Test func `waits longer for a silent member whose host accepts connections`() async throws {
+        let testCluster = try PeerCluster()
         for name in ["a", "b", "stopped", "dead"] {
-            try await yard.start(name) {
+            try await testCluster.start(name) {
                 $0.tuning.probeInterval = .milliseconds(300)
                 $0.tuning.suspendedGrace = .seconds(60)
             }
         }
-        let peers = yard.peers
+        let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 4 } })
         // As with a stopped process: the kernel takes streams, and nobody answers.
         let goOn = DispatchSemaphore(value: 0)
@@ -103,6 +103,6 @@ struct `A gossip shell` {
         )
         #expect(peers[..<2].allSatisfy { state("stopped", seenBy: $0) == .alive })
         goOn.signal()
-        await yard.stopAll()
+        await testCluster.stopAll()
     }
 }

@@ -19,14 +19,14 @@ import Vocabulary
 
     /// A node with one job that is due every second, and races for it while `work` is done.
     private func racing(_ work: (Dispatcher) async throws -> Void) async throws {
-        let racer = Racer(
+        let dispatcherFixture = DispatcherFixture(
             jobs: 1,
             slots: 8,
             store: store,
             session: HeldStore.session,
             start: { [self] order in started.withLock { $0.append(order.grant.run) } }
         )
-        try await racer.race(work)
+        try await dispatcherFixture.race(work)
     }
 
     @Test func `a run whose claim is still being answered is not forgotten`() async throws {
@@ -44,7 +44,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is adopted from the runner is not forgotten`() async throws {
+    @Test func `a run that is adopted from the runner is not forgotten`() async throws {
         try await racing { dispatcher in
             store.gate.open()
             let order = RunOrder.shell("true")
@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `what is forgotten is reported once, however late it can be looked for`() async {
+    @Test func `a forgotten run is reported once, however late the check`() async {
         let told = Mutex<[Completion]>([])
         let living = Mutex<[SessionID?]>([nil, nil])
         let guesses = Mutex(1)
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(told.withLock { $0.map(\.state) } == [.returned])
     }
 
-    @Test func `what ends while it is looked for is not forgotten`() async {
+    @Test func `a run that ends during the check is not forgotten`() async {
         let store = LateStore(failures: 0)
         var runs = ForgottenRuns(
             store: store,
@@ -98,7 +98,7 @@ import Vocabulary
         #expect(store.isOpen.withLock { !$0 })
     }
 
-    @Test func `what is under another session is nobody's to report`() async {
+    @Test func `a run of another session is not reported`() async {
         var runs = ForgottenRuns(
             store: LateStore(failures: 0),
             current: { SessionID(8) },
@@ -111,7 +111,7 @@ import Vocabulary
     }
 }
 
-/// Tells of an open run, but not at once.
+/// Reports an open run after a delay.
 private final class LateStore: PartialStore {
     let isOpen = Mutex(true)
     private let failures: Mutex<Int>
@@ -130,7 +130,7 @@ private final class LateStore: PartialStore {
     }
 }
 
-/// Grants every claim, and keeps the answers back until its gate is open.
+/// Grants every claim, and holds the responses until its gate is open.
 private final class HeldStore: PartialStore {
     static let session = SessionID(7)
     static let revision = Revision.zero

@@ -10,8 +10,8 @@ import Vocabulary
 @testable import Notifier
 @testable import Operations
 
-/// A store that takes only so many bytes at once, and fails as it is told to.
-private final class NarrowStore: Sendable {
+/// A store with a size limit for commits, which fails on demand.
+private final class SizeLimitedStore: Sendable {
     let store = InMemoryLeaseStore { .epoch }
     /// The keys that each commit has put, but for the record.
     let commits = Mutex<[[String]]>([])
@@ -76,9 +76,10 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
 }
 
 @Suite struct `The notifier's commits` {
-    @Test func `keep within bytes and writes, and part nothing that belongs together`() async throws
+    @Test func `stay within the byte and write limits, and never split related changes`()
+        async throws
     {
-        let narrow = NarrowStore()
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         committer.pending.add(each: (0..<1_100).map { change("small\($0)", bytes: 1) })
         for name in ["a", "b"] {
@@ -88,8 +89,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { $0.map(\.count) } == [1_000, 103, 3])
     }
 
-    @Test func `shrink for a store that takes less, and lose nothing`() async throws {
-        let narrow = NarrowStore(bytes: 50_000)
+    @Test func `shrink for a store with a lower limit, and lose nothing`() async throws {
+        let narrow = SizeLimitedStore(bytes: 50_000)
         var committer = try await narrow.committer()
         let keys = (0..<100).map { "k\($0)" }
         committer.pending.add(together: keys.map { change($0, bytes: 4_000) })
@@ -97,8 +98,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { Array($0.joined()) } == keys)
     }
 
-    @Test func `set aside what is too large alone, say so, and go on`() async throws {
-        let narrow = NarrowStore()
+    @Test func `set aside an oversized change, report it, and continue`() async throws {
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var long = change("whole", bytes: 2 << 20)
         long.substitute = [.put("abridged", [1])]
@@ -113,8 +114,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(troubles.map(\.tenant) == ["mill", "shop"])
     }
 
-    @Test func `move the place in the events only with the last of their changes`() async throws {
-        let narrow = NarrowStore()
+    @Test func `advance the event position only with the last of their changes`() async throws {
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         var place = committer.record.checkpoint
         place.position = EventPosition(epoch: 1, commit: 7)
@@ -125,8 +126,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(try await narrow.record().checkpoint == place)
     }
 
-    @Test func `outlast a full store and a lost answer, and are made once`() async throws {
-        let narrow = NarrowStore()
+    @Test func `survive a full store and a lost response, and are applied once`() async throws {
+        let narrow = SizeLimitedStore()
         narrow.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
         var committer = try await narrow.committer()
         committer.pending.add(each: [change("k", bytes: 1)])
@@ -134,8 +135,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(narrow.commits.withLock { $0 } == [["k"]])
     }
 
-    @Test func `end once another notifier has begun`() async throws {
-        let narrow = NarrowStore()
+    @Test func `stop once another notifier has taken over`() async throws {
+        let narrow = SizeLimitedStore()
         var former = try await narrow.committer()
         var next = try await narrow.committer()
         try await narrow.commit(&next)
@@ -144,8 +145,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(try await narrow.store.ledger("k") == nil)
     }
 
-    @Test func `carry the paces of the slow channels, however many are fast`() async throws {
-        let narrow = NarrowStore()
+    @Test func `include the rate state of slow channels, however many are fast`() async throws {
+        let narrow = SizeLimitedStore()
         var committer = try await narrow.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
         for number in 0..<500 { committer.record.sendRates["fast\(number)"] = ["starts": starts] }

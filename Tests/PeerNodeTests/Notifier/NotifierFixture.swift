@@ -30,12 +30,12 @@ final class NotifierFixture {
     var answer: (Message, _ node: String) -> Attempt = { _, _ in Attempt(.sent, "200") }
     var silences: [Silence] = []
     var paused: Set<String> = []
-    /// What the next look finds in the inbox.
+    /// What the next poll finds in the inbox.
     var post = InboxContents()
     /// What the scan sees besides the subjects of incidents.
     var snapshot: (Instant) -> ScanSnapshot = { _ in ScanSnapshot() }
     var scanError: String?
-    /// Whether the next look finds that unread events are gone.
+    /// Whether the next poll finds that unread events are gone.
     var hasLostEvents = false
     var failedChecks: [FailedCheck] = []
     var isStoreAway = false
@@ -124,16 +124,16 @@ final class NotifierFixture {
     }
 
     func end(_ state: RunState, of name: String = "etl", job: JobSpec = NotifierFixture.job) {
-        tell(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
+        postFact(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
     }
 
     func skip(_ reason: SkipReason, of name: String = "etl") {
         let run = run(.open, of: name)
         let range = SkipRange(from: now, through: now, count: 1, reason: reason)
-        tell(.skipped(.init(range, of: run.name, uid: run.key.job, job: Self.job, at: now)))
+        postFact(.skipped(.init(range, of: run.name, uid: run.key.job, job: Self.job, at: now)))
     }
 
-    func tell(_ fact: RunFact) {
+    func postFact(_ fact: RunFact) {
         let position = EventPosition(epoch: 1, commit: Int64(batches.count + 1))
         batches.append(RoundInput.Batch([fact], position: position, at: now))
         for node in machines.keys.sorted() { handle(.signalled, on: node) }
