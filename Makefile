@@ -3,22 +3,22 @@
 # Only the command line sets this, not the environment.
 NAME =
 # The long form of the end-to-end tests that have the next word in their name, with the release programs.
-FULL = $(if $(ROTA_PROGRAMS),,./testnet/build && ROTA_PROGRAMS=bin) ./testnet/test e2e --full -n0 -s -k
+FULL = $(if $(ROTA_PROGRAMS),,./scripts/build && ROTA_PROGRAMS=bin) ./scripts/test e2e --full -n0 -s -k
 
 ## Every day
 
 # This list. NAME=checks, releases, long, searches, soaks or benchmarks lists more, and NAME=all everything.
 help: ; @awk -v name='$(or $(NAME),every)' '/^## / { on = name == "all" || tolower($$2) == name; if (on) print substr($$0, 4) } on && /^[a-z0-9-]+:/ { sub(/:.*/, ""); printf "  %-16s %s\n", $$0, text } { text = substr($$0, 3) }' Makefile
 # The three programs as the tests use them, into .build/debug.
-build: packages ; ./testnet/build-programs
+build: packages ; ./scripts/build-programs
 # Unit tests on all three stores, simulators, and one real cluster on each store. It needs no root.
-test: ; ./testnet/test unit
+test: ; ./scripts/test unit
 # Rota's own behaviour from end to end, and the console in a browser. It needs no root.
-test-e2e: ; ./testnet/test e2e
+test-e2e: ; ./scripts/test e2e
 # Swift's format, the types of the console, of Python and of TypeScript, all Java and Go, and the scripts.
-lint: ; ./testnet/lint
+lint: ; ./scripts/lint
 # Regenerates docs/reference and the console's fields and types. A recording always fails, so the tests then run again.
-generated: ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift'; RECORD_GOLDEN=1 ./testnet/test --filter "$$tests" >/dev/null; ./testnet/test --filter "$$tests"
+generated: ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift'; RECORD_GOLDEN=1 ./scripts/test --filter "$$tests" >/dev/null; ./scripts/test --filter "$$tests"
 # The manual as a site with search, into .build/manual; the masters of a testnet serve it.
 docs: ; ./packaging/manual
 # What CI runs for every commit, and then the nightly parts: all other suites, the tools' build and tsan; as root.
@@ -28,11 +28,11 @@ up: ; ./testnet/up
 # Ends that cluster.
 down: ; ./testnet/down
 # Installs the Debian packages that a build needs, or names them if you are not root.
-packages: ; @./testnet/packages
+packages: ; @./scripts/packages
 # Removes all that was built.
 clean: ; rm -rf .build .build-tsan .build-fuzz .build-released bin dist clients/java/target
 # The three programs, into bin/.
-release: packages ; ./testnet/build
+release: packages ; ./scripts/build
 # The same into /usr/local, or PREFIX=FOLDER.
 install: release ; ./packaging/manual || echo "  installing without the manual, whose build needs PyPI"; ./packaging/install
 # The main figures of docs/reference/benchmarks.md; NAME=timers runs bench-timers, and so on.
@@ -45,13 +45,13 @@ sim: sim-$(or $(NAME),gossip)
 ## Checks that are parts of `make check`
 
 # The part of test-e2e that CI runs for every commit, with tests of each guarantee in the README.
-test-commit: ; ./testnet/test e2e --commit
+test-commit: ; ./scripts/test e2e --commit
 # The rest of test-e2e: its slowest tests, and those of the tools.
-test-nightly: ; ./testnet/test e2e --nightly
+test-nightly: ; ./scripts/test e2e --nightly
 # The last release's own tests against today's programs, and an upgrade from it; PARTS=--help lists the parts.
-test-released: ; ./testnet/test released $(PARTS)
+test-released: ; ./scripts/test released $(PARTS)
 # Other people's servers and clients, containers, full disks, Helm and the tar file; as root.
-test-system: ; ./testnet/test system
+test-system: ; ./scripts/test system
 # The README's two commands in a fresh Debian 13; as root.
 test-debian13: ; ./testnet/debian13
 # A cross-build for arm64, and clusters of it in an emulated machine; as root.
@@ -59,13 +59,13 @@ test-arm64: ; ./testnet/arm64/test
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
 tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
 # All that the tests need: the programs, the Swift tests, and a worker.
-build-tests: packages ; ./testnet/build-debug --product rotaPackageTests && ./testnet/build-debug --product protocol-worker
+build-tests: packages ; ./scripts/build-debug --product rotaPackageTests && ./scripts/build-debug --product protocol-worker
 # The benchmarks and tools, which the tests' build leaves out.
-build-tools: packages ; ./testnet/build-debug
+build-tools: packages ; ./scripts/build-debug
 # The tests of the source tree's own rules.
-tidy: ; ./testnet/test --filter '^TidyTests'
+tidy: ; ./scripts/test --filter '^TidyTests'
 # The same for lint and the tests of every commit.
-ci-packages: ; @./testnet/packages @lint @e2e
+ci-packages: ; @./scripts/packages @lint @e2e
 
 ## Releases
 
@@ -87,19 +87,19 @@ pictures: packages ; ./testnet/trials/run console_pictures
 # The API's description is valid, and real answers to thousands of made-up requests agree with it.
 verify-api: packages ; ./testnet/trials/run verify_api
 # The console in Chromium: every view in all its looks, with pictures in .build/console, and journeys by keyboard.
-test-console: ; ./testnet/test e2e --full -k console
+test-console: ; ./scripts/test e2e --full -k console
 # The manual's first worker in a package of its own.
 test-workers: packages ; ./testnet/trials/run worker_package
 # Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
-test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./testnet/test --filter '^ClusterTests.*/UpgradeTests.swift'
+test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./scripts/test --filter '^ClusterTests.*/UpgradeTests.swift'
 # Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
-test-containers: images ; ROTA_PROGRAMS=bin ./testnet/test system --full -k container && ./testnet/containers
+test-containers: images ; ROTA_PROGRAMS=bin ./scripts/test system --full -k container && ./testnet/containers
 # Pod tasks under faults, and the Helm chart, on a real kubelet; as root, with Kubernetes 1.34 and helm on the PATH.
 test-kubernetes: images ; ./testnet/trials/run pods && ./testnet/trials/run chart
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
 test-systemd: deb ; ./testnet/systemd/test
 # The tar file in such a machine, from init to an upgrade.
-test-dist: dist ; ./testnet/packages qemu-system-x86 mmdebstrap && ./testnet/systemd/guest testnet/systemd/folder testnet/checking.sh dist/rota-*.tar.gz
+test-dist: dist ; ./scripts/packages qemu-system-x86 mmdebstrap && ./testnet/systemd/guest testnet/systemd/folder testnet/checking.sh dist/rota-*.tar.gz
 
 ## Searches for rare faults
 
@@ -127,11 +127,11 @@ verify-cron: packages prove-cron ; ./Benchmarks/cron/prepare && swift build -c r
 ## Soaks
 
 # The cluster tests, with ten minutes of faults on each store; with ROTA_OTHER_BUILD=FOLDER one node is of that build.
-soak-cluster: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests'
+soak-cluster: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./scripts/test --filter '^ClusterTests'
 # All nodes sleep for ten minutes; under every misfire policy, each scheduled time has its verdict.
-soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/VerdictTests.swift'
+soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./scripts/test --filter '^ClusterTests.*/VerdictTests.swift'
 # A thousand kills of a node under two hundred tasks.
-soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test --filter '^ClusterTests.*/RunnerTests.swift'
+soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./scripts/test --filter '^ClusterTests.*/RunnerTests.swift'
 # Ten minutes of racing processes and of faults on each store; an account of every start, claim and scheduled time.
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
@@ -147,7 +147,7 @@ soak-retries: packages ; $(FULL) quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
 soak-workers: packages ; ./testnet/trials/run workers_soak
 # Three hundred kills of Java workers, nodes and runners.
-soak-java: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_soak 300 sqlite 1 java
+soak-java: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run workers_soak 300 sqlite 1 java
 # The memory of an overview that stays open for an hour.
 soak-console: packages ; ./testnet/trials/run console_soak
 
@@ -196,12 +196,12 @@ bench-messages: packages ; ./testnet/trials/run messages_figures
 # Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
 bench-limits: packages ; $(FULL) test_limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
-bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_figures
+bench-workers: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run workers_figures
 # Bursts beside PGQueuer, Quartz and bare loops, and the least that a run must cost; OPTIONS=--help lists the choices.
 bench-throughput: packages ; ./Benchmarks/timers/prepare && ./testnet/trials/run throughput $(OPTIONS)
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race
 # Groups with a million timers, and the runs a second of each worker library.
-bench-queues: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run queue_figures
+bench-queues: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run queue_figures
 # An outbox on PostgreSQL, MariaDB and SQLite: the delay until a handler, rows a second, and idle queries.
 bench-outbox: packages ; ./testnet/trials/run outbox_figures

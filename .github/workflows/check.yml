@@ -24,7 +24,7 @@ jobs:
           fetch-depth: 0
       # The checkout belongs to another user than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: ./testnet/packages bzip2
+      - run: ./scripts/packages bzip2
       # It installs Helm, Kubernetes and actionlint, which Debian does not have.
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache@v4

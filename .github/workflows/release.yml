@@ -37,7 +37,7 @@ jobs:
       options: --privileged --cgroupns=host --volume /var/lib/containers
     steps:
       - uses: actions/checkout@v4
-      - run: ./testnet/packages maven && echo ROTA_MAVEN=1 >>"$GITHUB_ENV"
+      - run: ./scripts/packages maven && echo ROTA_MAVEN=1 >>"$GITHUB_ENV"
       - run: ROTA_REGISTRY="ghcr.io/${GITHUB_REPOSITORY,,}" make artifacts
         shell: bash
       - name: Check that the tag names this version

@@ -1,5 +1,5 @@
 // Generated from the tables of a job's fields; do not edit. To renew it:
-// RECORD_GOLDEN=1 testnet/test --filter ConsoleFieldsTests
+// RECORD_GOLDEN=1 scripts/test --filter ConsoleFieldsTests
 
 /** @type {Record<string, Described>} */
 // prettier-ignore

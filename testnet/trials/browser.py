@@ -22,7 +22,7 @@ expect.set_options(timeout=PATIENCE_MS)
 @contextmanager
 def chromium(package="chromium"):
     """`package` may also be chromium-headless-shell: the same engine without the browser's own windows, which cost much time."""
-    subprocess.run([ROOT / "testnet/packages", package, "fonts-inter", "fonts-noto-cjk"], check=True)
+    subprocess.run([ROOT / "scripts/packages", package, "fonts-inter", "fonts-noto-cjk"], check=True)
     with sync_playwright() as playwright:
         yield playwright.chromium.launch(executable_path=f"/usr/bin/{package}")
 

@@ -146,7 +146,7 @@ def helm() -> None:
 
 def main(part: str) -> None:
     if os.getpid() != 2:
-        sys.exit("This would change the machine's own mounts and containers. Run: testnet/test system -k image_guides")
+        sys.exit("This would change the machine's own mounts and containers. Run: scripts/test system -k image_guides")
     if part == "build":
         shell(BUILD)
         return

@@ -36,7 +36,7 @@ def load(url, token):
 
 
 def main():
-    subprocess.run([ROOT / "testnet/packages", "wrk", "gcc"], check=True)
+    subprocess.run([ROOT / "scripts/packages", "wrk", "gcc"], check=True)
     with Cluster() as cluster:
         cluster.testnet("kill", "n1")
         fill(cluster)

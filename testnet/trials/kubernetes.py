@@ -28,7 +28,7 @@ def enter_network() -> None:
     if "ROTA_OWN_NETWORK" not in os.environ:
         if missing := [name for name in PROGRAMS if not shutil.which(name)]:
             sys.exit(f"Put these programs of Kubernetes 1.34 on the PATH: {' '.join(missing)}")
-        subprocess.run([ROOT / "testnet/packages", "postgresql", *PACKAGES], check=True)
+        subprocess.run([ROOT / "scripts/packages", "postgresql", *PACKAGES], check=True)
         variables = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", "-u", *sys.argv], variables | {"ROTA_OWN_NETWORK": "yes"})
     set_up_network()

@@ -1,6 +1,6 @@
 """Keeps the last release's source and programs in .build-released, and runs its tests against today's programs or libraries.
 
-`testnet/test released` calls this: last_release.py build|e2e|system|libraries [WORD FOR PYTEST...]
+`scripts/test released` calls this: last_release.py build|e2e|system|libraries [WORD FOR PYTEST...]
 """
 
 import os

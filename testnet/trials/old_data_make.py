@@ -348,7 +348,7 @@ def main() -> None:
     if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(STORES):
         sys.exit(__doc__)
     stores = sys.argv[2:] or STORES
-    subprocess.run([ROOT / "testnet/packages", "@unit"], check=True)
+    subprocess.run([ROOT / "scripts/packages", "@unit"], check=True)
     become_another_host()
     programs = Path(sys.argv[1]).resolve()
     release = subprocess.check_output([programs / "rota-master", "--version"], text=True).split()[1]

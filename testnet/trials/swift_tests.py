@@ -52,7 +52,7 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
     if status != 0:
         pytest.fail(
             f"{name} has ended with {status}. The whole output is in {output.relative_to(ROOT)}\n"
-            f"To run these tests again: testnet/test --filter '{pattern}'",
+            f"To run these tests again: scripts/test --filter '{pattern}'",
             pytrace=False,
         )
     for event in read(events, "testSkipped"):

@@ -34,7 +34,7 @@ SIZES = {
 }
 ONLY_IF_NAMED = ["delay", "crash", "spread", "queue"]
 PIECES = ["commits", "call", "socket", "journal"]
-RIVAL_PYTHON = [str(ROOT / "testnet/python"), "rival-pgqueuer"]
+RIVAL_PYTHON = [str(ROOT / "scripts/python"), "rival-pgqueuer"]
 PGQUEUER = [*RIVAL_PYTHON, str(ROOT / "Benchmarks/timers/queue_rival.py")]
 BEGAN = time.monotonic()
 Turns = dict[str, Callable[[], Figures]]

@@ -29,7 +29,7 @@ class Reader:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.greeting = ""
-        for name in "testnet", "examples", "clients":
+        for name in "testnet", "scripts", "examples", "clients":
             shutil.copytree(ROOT / name, folder / name)
         for language, block in BLOCKS:
             if language != "sh":
