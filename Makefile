@@ -53,11 +53,11 @@ test-released: ; ./scripts/test released $(PARTS)
 # Other people's servers and clients, containers, full disks, Helm and the tar file; as root.
 test-system: ; ./scripts/test system
 # The README's two commands in a fresh Debian 13; as root.
-test-debian13: ; ./testnet/debian13
+test-debian13: ; ./Tests/Machines/debian13
 # A cross-build for arm64, and clusters of it in an emulated machine; as root.
-test-arm64: ; ./testnet/arm64/test
+test-arm64: ; ./Tests/Machines/arm64/test
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
-tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
+tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/Tests/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
 # All that the tests need: the programs, the Swift tests, and a worker.
 build-tests: packages ; ./scripts/build-debug --product rotaPackageTests && ./scripts/build-debug --product protocol-worker
 # The benchmarks and tools, which the tests' build leaves out.
@@ -93,13 +93,13 @@ test-workers: packages ; ./testnet/trials/run worker_package
 # Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
 test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./scripts/test --filter '^ClusterTests.*/UpgradeTests.swift'
 # Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
-test-containers: images ; ROTA_PROGRAMS=bin ./scripts/test system --full -k container && ./testnet/containers
+test-containers: images ; ROTA_PROGRAMS=bin ./scripts/test system --full -k container && ./Tests/Machines/containers
 # Pod tasks under faults, and the Helm chart, on a real kubelet; as root, with Kubernetes 1.34 and helm on the PATH.
 test-kubernetes: images ; ./testnet/trials/run pods && ./testnet/trials/run chart
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
-test-systemd: deb ; ./testnet/systemd/test
+test-systemd: deb ; ./Tests/Machines/systemd/test
 # The tar file in such a machine, from init to an upgrade.
-test-dist: dist ; ./scripts/packages qemu-system-x86 mmdebstrap && ./testnet/systemd/guest testnet/systemd/folder testnet/checking.sh dist/rota-*.tar.gz
+test-dist: dist ; ./scripts/packages qemu-system-x86 mmdebstrap && ./Tests/Machines/systemd/guest Tests/Machines/systemd/folder Tests/Machines/checking.sh dist/rota-*.tar.gz
 
 ## Searches for rare faults
 

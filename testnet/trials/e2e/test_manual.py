@@ -86,7 +86,7 @@ def test_commands() -> None:
     every = [path for program in ("rota", "rota-node", "rota-master") for path in commands_below(program)]
     flags = {flag for path in every for flag in help_of(*path).flags}
     alone = [(page, FLAG.findall(line)[0]) for page, line in lines if FLAG.match(line) and page in MANUAL]
-    scripts = tracked("testnet", "scripts", "Tests/simulate-cluster")
+    scripts = tracked("testnet", "scripts", "Tests/Machines", "Tests/simulate-cluster")
     unknown = [f"{page}: {flag}" for page, flag in alone if flag not in flags | ETCD_FLAGS and flag not in scripts]
     report("so does every flag by itself", unknown)
     text = "".join(page.text for page in MANUAL)
@@ -117,7 +117,7 @@ def test_fields() -> None:
     paths = {path[1:] for path in field_paths(schema, schema.get("$defs") or schema["definitions"]) if path[0] == "spec" and path[1:]}
     # A field with named fields of its own; in any other, people choose the names.
     closed = {path[0] for path in paths if len(path) > 1} - {path[0] for path in paths if path[1:2] == ("*",)}
-    source = tracked("Sources", "clients", "packaging", "testnet", "scripts", "examples")
+    source = tracked("Sources", "clients", "packaging", "testnet", "scripts", "Tests/Machines", "examples")
     faults = []
     for page in MANUAL:
         for span in page.spans:
