@@ -80,22 +80,22 @@ artifacts: ; ./packaging/artifacts
 # Images of node, master and a PostgreSQL for the compose file, by podman.
 images: deb ; ./packaging/containers/build
 # Renews the README's pictures of the console.
-pictures: packages ; ./testnet/trials/run console_pictures
+pictures: packages ; ./scripts/run console_pictures
 
 ## Long forms of end-to-end tests
 
 # The API's description is valid, and real answers to thousands of made-up requests agree with it.
-verify-api: packages ; ./testnet/trials/run verify_api
+verify-api: packages ; ./scripts/run verify_api
 # The console in Chromium: every view in all its looks, with pictures in .build/console, and journeys by keyboard.
 test-console: ; ./scripts/test e2e --full -k console
 # The manual's first worker in a package of its own.
-test-workers: packages ; ./testnet/trials/run worker_package
+test-workers: packages ; ./scripts/run worker_package
 # Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
 test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./scripts/test --filter '^ClusterTests.*/UpgradeTests.swift'
 # Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
 test-containers: images ; ROTA_PROGRAMS=bin ./scripts/test system --full -k container && ./Tests/Machines/containers
 # Pod tasks under faults, and the Helm chart, on a real kubelet; as root, with Kubernetes 1.34 and helm on the PATH.
-test-kubernetes: images ; ./testnet/trials/run pods && ./testnet/trials/run chart
+test-kubernetes: images ; ./scripts/run pods && ./scripts/run chart
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
 test-systemd: deb ; ./Tests/Machines/systemd/test
 # The tar file in such a machine, from init to an upgrade.
@@ -135,7 +135,7 @@ soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./scripts/test
 # Ten minutes of racing processes and of faults on each store; an account of every start, claim and scheduled time.
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
-soak-chains: packages ; ./testnet/trials/run chains_soak
+soak-chains: packages ; ./scripts/run chains_soak
 # Ten minutes of sets, replacements and cancels of timers on each store, with kills and partitions.
 soak-timers: packages ; export ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} && $(FULL) timer_is_lost
 # A shop with 10,000 orders, in three languages and on two databases, whose parts are killed at random.
@@ -145,11 +145,11 @@ soak-overlap: packages ; $(FULL) runner_kills
 # Two thousand retries with back-offs of milliseconds, on a busy machine.
 soak-retries: packages ; $(FULL) quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
-soak-workers: packages ; ./testnet/trials/run workers_soak
+soak-workers: packages ; ./scripts/run workers_soak
 # Three hundred kills of Java workers, nodes and runners.
-soak-java: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run workers_soak 300 sqlite 1 java
+soak-java: packages ; ./scripts/packages default-jdk-headless && ./scripts/run workers_soak 300 sqlite 1 java
 # The memory of an overview that stays open for an hour.
-soak-console: packages ; ./testnet/trials/run console_soak
+soak-console: packages ; ./scripts/run console_soak
 
 ## Benchmarks
 
@@ -164,9 +164,9 @@ bench-runs: packages ; ./Benchmarks/run/race runs
 # Claims beside the bare store, in the same run.
 bench-store: packages ; ./Benchmarks/store/race bench sqlite postgres etcd
 # How late runs are on PostgreSQL while a dump holds its snapshot.
-bench-dump: packages ; ./testnet/trials/run long_dump
+bench-dump: packages ; ./scripts/run long_dump
 # A million jobs, ten million kept runs and two hundred nodes, each beside a tenth of that.
-bench-growth: packages ; ./testnet/trials/run growth && ./Benchmarks/run/race growth
+bench-growth: packages ; ./scripts/run growth && ./Benchmarks/run/race growth
 # Ten million jobs in the scheduler's index, beside sorting as many numbers; and a node with a million.
 bench-scheduler: packages ; ./Benchmarks/scheduler/bench
 # A schedule's next fire, beside other people's evaluators.
@@ -178,30 +178,30 @@ bench-sim: ; swift build -c release --product simulate-gossip && .build/release/
 # All jobs to a new member, an import to three, a watcher that comes back: beside bare loops, in the same run.
 bench-list: packages ; ./Benchmarks/list/bench
 # Ten jobs beside another tenant's 20,000 under a quota, on each store, while nodes are killed.
-bench-tenants: packages ; ./testnet/trials/run tenants
+bench-tenants: packages ; ./scripts/run tenants
 # A page of 100,000 jobs with a million runs, beside a bare server.
-bench-api: packages ; ./testnet/trials/run jobs_page
+bench-api: packages ; ./scripts/run jobs_page
 # rota status with 100,000 jobs and a million timers, beside the programs in ROTA_OTHER_BUILD=FOLDER.
-bench-status: packages ; ./testnet/trials/run status_figures
+bench-status: packages ; ./scripts/run status_figures
 # How fast the console is, beside its goals.
-bench-console: packages ; ./testnet/trials/run console_figures && ./testnet/trials/run job_page_figures
+bench-console: packages ; ./scripts/run console_figures && ./scripts/run job_page_figures
 # Plain jobs beside 12 and 50 chains and beside none, with etcd and PostgreSQL 5 ms away.
-bench-far-store: packages ; ./testnet/trials/run far_store
+bench-far-store: packages ; ./scripts/run far_store
 # How soon SQL tasks begin, beside the programs in ROTA_OTHER_BUILD=FOLDER.
-bench-sql: packages ; ./testnet/trials/run sql_starts
+bench-sql: packages ; ./scripts/run sql_starts
 # How soon a chain continues, and 10,000 shards beside as many jobs.
-bench-chains: packages ; ./testnet/trials/run chains_figures
+bench-chains: packages ; ./scripts/run chains_figures
 # How soon an alert leaves, and a thousand failures while the sending nodes are killed, on each store.
-bench-messages: packages ; ./testnet/trials/run messages_figures
+bench-messages: packages ; ./scripts/run messages_figures
 # Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
 bench-limits: packages ; $(FULL) test_limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
-bench-workers: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run workers_figures
+bench-workers: packages ; ./scripts/packages default-jdk-headless && ./scripts/run workers_figures
 # Bursts beside PGQueuer, Quartz and bare loops, and the least that a run must cost; OPTIONS=--help lists the choices.
-bench-throughput: packages ; ./Benchmarks/timers/prepare && ./testnet/trials/run throughput $(OPTIONS)
+bench-throughput: packages ; ./Benchmarks/timers/prepare && ./scripts/run throughput $(OPTIONS)
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race
 # Groups with a million timers, and the runs a second of each worker library.
-bench-queues: packages ; ./scripts/packages default-jdk-headless && ./testnet/trials/run queue_figures
+bench-queues: packages ; ./scripts/packages default-jdk-headless && ./scripts/run queue_figures
 # An outbox on PostgreSQL, MariaDB and SQLite: the delay until a handler, rows a second, and idle queries.
-bench-outbox: packages ; ./testnet/trials/run outbox_figures
+bench-outbox: packages ; ./scripts/run outbox_figures

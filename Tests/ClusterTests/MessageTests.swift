@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The whole way once; `testnet/trials/e2e/test_messages.py` has the providers.
+/// The whole way once; `Tests/Python/e2e/test_messages.py` has the providers.
 @Suite(.cleansUp) struct `Messages of a cluster` {
     @Test(.tags(.integration))
     func `tell of a failure and its end, and keep their secrets`() async throws {

@@ -1,4 +1,4 @@
-// The rules of Pods, against what Kubernetes 1.34 has said in `testnet/trials/pods.py`.
+// The rules of Pods, against what Kubernetes 1.34 has said in `Tests/Python/tools/pods.py`.
 
 import Documents
 import Platform

@@ -1,0 +1,1 @@
+"""What the suites, the soaks and the benchmarks of whole clusters share."""

@@ -1,0 +1,15 @@
+"""An empty host, which can run a job afterwards."""
+
+import contextlib
+from collections.abc import Iterator
+
+from harness.guide_hosts import provide_hosts
+from harness.guide_reader import GuideReader
+
+
+@contextlib.contextmanager
+def set_up(reader: GuideReader) -> Iterator[None]:
+    provide_hosts(reader)
+    yield
+    reader.expect("rota job add report --schedule @yearly --shell 'echo done'")
+    reader.expect("rota job run report --follow", "done")
