@@ -164,7 +164,7 @@ let package = Package(
         module(
             "Messages",
             in: .features,
-            on: ["CronEval", "Documents", "Fields", "LockLease", "Sealing", "Vocabulary"]
+            on: ["CronEval", "Documents", "Fields", "Sealing", "Vocabulary"]
         ),
 
         // Layer 6: what the objects of the list say.

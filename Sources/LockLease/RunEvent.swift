@@ -2,18 +2,6 @@
 
 package import Vocabulary
 
-/// What follows the end of a run, as decided by the commit that ended it.
-package enum RunConsequence: Equatable, Sendable {
-    /// Not recorded: the event comes from a backup or from a member older than 0.3.0.
-    case unrecorded
-    /// Another attempt follows.
-    case attempt
-    /// No attempt follows, but other shards of the scheduled time have not ended.
-    case shardsPending
-    /// The scheduled time is finished in this state, which is the worst state of any shard.
-    case finished(RunState)
-}
-
 /// A committed claim of a run, end of a run, or skip of scheduled times.
 package enum RunEvent: Equatable, Sendable {
     /// A node has won the run, and starts it; the record is open.

@@ -63,7 +63,7 @@ import Vocabulary
             second += 100
             let range = SkipRange(from: start, through: now, count: 1, reason: reason)
             alerts.handleSkip(
-                SkippedTimes(range, of: name, uid: uid, job: job, step: step, at: now)
+                SkippedTimes(range, of: name, uid: uid, job: job, step: step?.end, at: now)
             )
         }
     }

@@ -54,7 +54,7 @@ package struct FactFinder: Sendable {
                         of: name,
                         uid: uid,
                         job: try await job(uid, &known)?.job.spec,
-                        step: event.skippedStep.flatMap { steps[$0] },
+                        step: event.skippedStep.flatMap { steps[$0]?.end },
                         at: batch.at
                     )
                     facts.append(.skipped(skip))

@@ -56,6 +56,17 @@ package struct FlowStep: Equatable, Sendable {
 
     package var isFinished: Bool { phase == .ended || phase == .passed }
 
+    /// How the step has ended; `nil` until it is finished.
+    package var end: StepEnd? {
+        guard isFinished else { return nil }
+        var end = StepEnd()
+        end.state = state
+        end.hasBegun = phase == .ended
+        end.reason = reason
+        end.endedUpstream = Set(upstreamStates.keys)
+        return end
+    }
+
     /// Whether the step holds no information.
     var isBlank: Bool { self == FlowStep() }
 

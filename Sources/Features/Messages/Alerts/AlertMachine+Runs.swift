@@ -1,6 +1,5 @@
 // Derives a job's health from the outcomes of its runs and scheduled times.
 
-package import LockLease
 package import Vocabulary
 
 /// A finished run, with the context needed to interpret its outcome.
@@ -89,8 +88,8 @@ package struct SkippedTimes: Sendable {
     package let name: ObjectKey
     package let uid: UID
     package let job: JobSpec?
-    /// The job's progress at that scheduled time, if its chain (its `after` jobs) caused the skip.
-    package let step: FlowStep?
+    /// How that scheduled time has ended, if its chain (its `after` jobs) caused the skip.
+    package let step: StepEnd?
     /// The time of the skip, by the store's clock.
     package let time: Instant
 
@@ -99,7 +98,7 @@ package struct SkippedTimes: Sendable {
         of name: ObjectKey,
         uid: UID,
         job: JobSpec?,
-        step: FlowStep? = nil,
+        step: StepEnd? = nil,
         at time: Instant
     ) {
         self.range = range
@@ -357,10 +356,12 @@ extension AlertMachine {
     ///
     /// An upstream job with a different outcome is a branch not taken, or has its own incident.
     private func chainIncident(in skip: SkippedTimes, _ job: JobSpec) -> Incident? {
-        guard let step = skip.step, step.isFinished else { return nil }
+        guard let step = skip.step else { return nil }
         if step.state == .failed { return skip.incident(.failed, step.reason) }
-        guard step.phase == .passed, step.state != .killed,
-            let slow = job.flow.after.keys.sorted().first(where: { step.upstreamStates[$0] == nil })
+        guard !step.hasBegun, step.state != .killed,
+            let slow = job.flow.after.keys.sorted().first(where: {
+                !step.endedUpstream.contains($0)
+            })
         else { return nil }
         let time = skip.range.through
         let reason =

@@ -1,6 +1,5 @@
 // Simulates the alerts that policies would have sent for past runs.
 
-package import LockLease
 package import Vocabulary
 
 /// Replays runs through the real alerting state machines, assuming that every request succeeds and
