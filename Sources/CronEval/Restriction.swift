@@ -4,6 +4,9 @@ internal import Vocabulary
 
 /// Filters fire times by calendar days and blackout periods, then delays them by the jitter.
 struct Restriction: Sendable {
+    /// Unix seconds from a day before 1970 to well after the last fire, so beyond any zone's offset.
+    private static let allSeconds: Range<Int64> = -100_000..<(Grid.last / 500)
+
     var calendar: CalendarRule?
     var blackouts = ExcludedPeriods()
     /// Added to every fire, unless there are ``periods``.
@@ -17,7 +20,7 @@ struct Restriction: Sendable {
 
     mutating func setBounds(_ bounds: ScheduleBounds, in zone: TimeZoneRules) {
         self.bounds = bounds
-        let ever: Range<Int64> = -100_000..<Grid.last / 500
+        let ever = Self.allSeconds
         let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
         let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
         // Each member of a schedule list applies the blackouts itself.

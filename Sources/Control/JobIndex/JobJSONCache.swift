@@ -9,6 +9,9 @@ package import Vocabulary
 
 /// Caches the JSON of each job, with the inputs that it was built from.
 package final class JobJSONCache: Sendable {
+    /// The size from which a job's JSON is not cached.
+    private static let entryBytes = 16_384
+
     /// The inputs of a job's JSON; a cached entry is valid only while all of them are unchanged.
     package struct Source: Equatable, Sendable {
         let revision: Revision
@@ -63,7 +66,7 @@ package final class JobJSONCache: Sendable {
         let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
         let end = ends.compactMap(\.self).reduce(now + .seconds(5), min)
         let isCacheable = Self.uncacheableFields.allSatisfy { view.spec.value[$0] == nil }
-        guard isCacheable, now < end, bytes.count < 16_384 else { return }
+        guard isCacheable, now < end, bytes.count < Self.entryBytes else { return }
         texts.withLock { texts in
             if texts.count >= Self.limit { texts = [:] }
             texts[job] = (source, now..<end, bytes)

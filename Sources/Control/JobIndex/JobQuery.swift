@@ -16,6 +16,9 @@ package struct JobFacts {
 
 /// A job filter whose terms must all match; `a,b` matches either, and `-` negates a term; pure.
 package struct JobQuery: Sendable {
+    /// The longest text to search for.
+    private static let textBytes = 500
+
     private typealias Test = @Sendable (JobFacts) -> Bool
 
     private let now: Instant
@@ -27,7 +30,7 @@ package struct JobQuery: Sendable {
     /// Parses `text`, in which quotation marks protect spaces and colons.
     package init(_ text: String, at now: Instant) throws {
         self.now = now
-        guard text.utf8.count <= 500 else {
+        guard text.utf8.count <= Self.textBytes else {
             throw Problems.search.filterTooLong(text.utf8.count)
         }
         var isQuoted = false

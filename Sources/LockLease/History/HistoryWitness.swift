@@ -17,6 +17,9 @@ package final class HistoryWitness: Sendable {
     }
 
     private struct State {
+        /// How many entries are kept before the older ones are dropped.
+        private static let generationSize = 5_000
+
         /// The furthest point that the store is known to have reached.
         var seen: HistoryCheckpoint?
         /// The number of times the store's history has been checked.
@@ -32,7 +35,7 @@ package final class HistoryWitness: Sendable {
 
         /// Records `request`, and returns whether it was sent for the first time.
         mutating func remember(_ request: RequestID) -> Bool {
-            if sent.newer.count >= 5_000 { sent = ([], sent.newer) }
+            if sent.newer.count >= Self.generationSize { sent = ([], sent.newer) }
             return sent.newer.insert(request).inserted && !sent.older.contains(request)
         }
     }

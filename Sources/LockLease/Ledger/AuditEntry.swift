@@ -22,6 +22,8 @@ package struct AuditSource: Equatable, Sendable {
 
 /// One action in the audit log.
 package struct AuditEntry: Equatable, Sendable {
+    /// The most characters in a line of a diff.
+    private static let lineLimit = 500
     /// The tenant name used for actions on the whole cluster.
     package static let cluster = "*"
 
@@ -51,7 +53,8 @@ package struct AuditEntry: Equatable, Sendable {
         self.at = at
         let lines = diff.count > 50 ? diff.prefix(49) + ["… and \(diff.count - 49) more"] : diff
         self.diff = lines.map { line in
-            line.unicodeScalars.count > 500 ? String(line.unicodeScalars.prefix(499)) + "…" : line
+            line.unicodeScalars.count > Self.lineLimit
+                ? String(line.unicodeScalars.prefix(Self.lineLimit - 1)) + "…" : line
         }
     }
 }

@@ -134,6 +134,9 @@ extension LedgerFeedReader {
 }
 
 extension LeaseStore {
+    /// How many keys one pass adds up at most.
+    private static var keysPerPass: Int { 500 }
+
     /// Adds new events to the totals exactly once, even if several members call this.
     ///
     /// Call it more often than events are pruned. The totals add no cost to claims and finishes.
@@ -184,7 +187,7 @@ extension LeaseStore {
         }
         checkpoint.head = head
         var eventsByKey: [String: [RunEvent]] = [:]
-        for batch in batches ?? [] where eventsByKey.count < 500 {
+        for batch in batches ?? [] where eventsByKey.count < Self.keysPerPass {
             checkpoint.added = batch.position
             let day = RunTotals.day(of: batch.at)
             for event in batch.events {

@@ -20,8 +20,11 @@ package struct TimerPage: Sendable {
 }
 
 extension TimerData {
+    /// The size from which a timer's data counts as large.
+    private static let largeBytes = 65_536
+
     /// Whether this is more than releases before 0.4.0 store; the stores' layouts depend on it.
-    package var isLarge: Bool { byteCount > 65_536 }
+    package var isLarge: Bool { byteCount > Self.largeBytes }
 }
 
 extension TimerRecord {

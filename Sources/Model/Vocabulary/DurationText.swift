@@ -2,6 +2,8 @@
 
 /// Reads and writes durations in Rota's notation.
 package enum DurationText {
+    /// The longest duration: a hundred years.
+    private static let centuryMilliseconds: Int64 = 3_155_760_000_000
     private static let units: [(name: String, milliseconds: Int64)] = [
         ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1),
     ]
@@ -22,7 +24,7 @@ package enum DurationText {
                 let unit = units.firstIndex(where: { $0.name == name }), unit > lowest
             else { return nil }
             let (part, overflow) = count.multipliedReportingOverflow(by: units[unit].milliseconds)
-            guard !overflow, part <= 3_155_760_000_000 - total else { return nil }
+            guard !overflow, part <= Self.centuryMilliseconds - total else { return nil }
             total += part
             lowest = unit
         } while !rest.isEmpty

@@ -23,6 +23,8 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
 
 /// The name of an object: `(tenant, kind, name)`.
 package struct ObjectKey: Hashable, Comparable, Sendable {
+    /// The longest name.
+    private static let nameBytes = 127
     /// The tenant used when none is specified.
     package static let defaultTenant = "default"
 
@@ -46,7 +48,7 @@ package struct ObjectKey: Hashable, Comparable, Sendable {
     /// Clients and proxies remove such segments from URLs (RFC 3986, 6.2.2.3), and would reach
     /// another object.
     package static func isValid(name: String) -> Bool {
-        guard name.utf8.first?.isLowercaseOrDigit == true, name.utf8.count <= 127 else {
+        guard name.utf8.first?.isLowercaseOrDigit == true, name.utf8.count <= Self.nameBytes else {
             return false
         }
         let segments = name.split(separator: "/", omittingEmptySubsequences: false)

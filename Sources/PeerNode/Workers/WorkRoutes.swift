@@ -18,6 +18,9 @@ internal import Workers
 
 /// The routes of `docs/reference/worker-protocol.md`, and the internal routes that support them.
 final class WorkRoutes: Sendable {
+    /// How many runs' nodes are remembered.
+    private static let ownerCacheLimit = 10_000
+
     private let node: NodeContext
     /// A cache of the owning node of each run whose report was recently forwarded.
     private let owners = Mutex<[RunID: NodeName]>([:])
@@ -124,7 +127,7 @@ final class WorkRoutes: Sendable {
         guard let run = try await node.store.anyRun(id), run.state.isOpen, run.name.tenant == tenant
         else { return nil }
         owners.withLock {
-            if $0.count >= 10_000 { $0 = [:] }
+            if $0.count >= Self.ownerCacheLimit { $0 = [:] }
             $0[id] = run.node
         }
         return run.node

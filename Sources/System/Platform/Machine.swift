@@ -5,6 +5,9 @@ internal import Glibc
 
 /// Facts about the machine.
 package enum Machine {
+    /// The kernel's maximum error, in microseconds, for a clock that is not synchronized.
+    private static let unsynchronizedError = 16_000_000
+
     package static var processID: Int32 { getpid() }
 
     /// The host's name without its domain.
@@ -19,6 +22,6 @@ package enum Machine {
     /// - SeeAlso: adjtimex(2); timedatectl(1) uses the same threshold of 16 seconds.
     package static var isClockSynchronized: Bool? {
         var state = timex()
-        return unsafe adjtimex(&state) < 0 ? nil : state.maxerror < 16_000_000
+        return unsafe adjtimex(&state) < 0 ? nil : state.maxerror < Self.unsynchronizedError
     }
 }

@@ -15,6 +15,8 @@ struct Pooling {
 }
 
 extension Connection {
+    /// PostgreSQL 14, as the server numbers its versions.
+    private static let version14 = 140_000
     /// SQL for a text that changes when the server restarts or the database is replaced.
     package static let serverFingerprint = """
         concat(extract(epoch FROM pg_postmaster_start_time())::numeric, ' ',
@@ -41,7 +43,7 @@ extension Connection {
         let isDirect = unsafe try server?.integer(0) == Int64(PQbackendPID(open(for: .waiting)))
         var settings = settings
         settings["search_path"] = "'\(schema)'"
-        if serverVersion >= 140_000, server?.flag(2) == true {
+        if serverVersion >= Self.version14, server?.flag(2) == true {
             // The server then stops a statement for which we have given up waiting.
             settings["client_connection_check_interval"] = "'1s'"
         }

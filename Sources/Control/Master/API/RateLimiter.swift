@@ -9,6 +9,8 @@ internal import Vocabulary
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct RateBuckets {
+    /// The number of keys beyond which those with a full allowance are dropped.
+    private static let keyLimit = 100_000
     /// The size of a bucket: when full, it holds as many tokens as its rate adds in this time.
     static let burst = Duration.seconds(10)
 
@@ -17,7 +19,7 @@ struct RateBuckets {
     /// Takes a token from a bucket, or returns how long to wait for one; a rate of 0 is unlimited.
     mutating func consume(from name: String, rate: Int, at now: MonotonicInstant) -> Duration? {
         guard rate > 0 else { return nil }
-        if fullAt.count > 100_000 { fullAt = fullAt.filter { $1 > now } }
+        if fullAt.count > Self.keyLimit { fullAt = fullAt.filter { $1 > now } }
         let next = max(fullAt[name] ?? now, now) + .seconds(1) / rate
         guard now.duration(to: next) <= Self.burst else {
             return now.duration(to: next) - Self.burst

@@ -9,6 +9,8 @@ internal import Vocabulary
 
 /// Combines a job dependency graph with its steps: each job's stored state at one scheduled time.
 struct GraphViewer {
+    /// How many of the latest scheduled times a graph lists.
+    private static let timeLimit = 100
     /// The time limit after which a grid leaves its older columns blank.
     private static let timeout = Duration.seconds(3)
 
@@ -22,7 +24,7 @@ struct GraphViewer {
         let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var view = GraphView()
         view.scheduledTime = requested ?? scheduledTimes.last
-        view.scheduledTimes = scheduledTimes.suffix(100)
+        view.scheduledTimes = scheduledTimes.suffix(Self.timeLimit)
         var items = layout()
         if let scheduledTime = view.scheduledTime {
             let (steps, isInProgress) = try await steps(of: jobs, at: scheduledTime)

@@ -19,6 +19,9 @@ internal import Vocabulary
 /// The host presents a ticket, which is either a short-lived signed invitation or the secret of a
 /// join token, a stored credential that can be revoked.
 struct HostAdmission {
+    /// The largest request to join.
+    private static let requestBytes = 4_096
+
     let master: MasterContext
     let call: Call
 
@@ -26,7 +29,9 @@ struct HostAdmission {
     ///
     /// A joining master also gets the private key of the certificate authority.
     func admit() async throws -> AdmissionView {
-        guard call.request.body.count <= 4_096 else { throw Problems.hosts.joinTooLarge() }
+        guard call.request.body.count <= Self.requestBytes else {
+            throw Problems.hosts.joinTooLarge()
+        }
         let request = JoinRequest(lenient: try call.document())
         let ticket = try Self.refusingOnError { try Ticket(request.ticket) }
         let token = try await verify(ticket, for: request)

@@ -5,6 +5,8 @@ internal import Vocabulary
 
 /// Compares the values and the logs of two runs.
 enum RunDifference {
+    /// The least change of duration that is worth reporting.
+    private static let notableMilliseconds: Int64 = 10_000
     /// The names of days and months in the times that `date` and syslog print.
     private static let dateWords = Set(
         "Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM"
@@ -32,7 +34,8 @@ enum RunDifference {
     static func duration(from old: RunView, to new: RunView) -> RunDiffView.Change? {
         guard let before = old.durationMilliseconds, let after = new.durationMilliseconds,
             !old.isLost, !new.isLost,
-            new.state.known == .timedOut || abs(after - before) >= max(10_000, min(before, after))
+            new.state.known == .timedOut
+                || abs(after - before) >= max(Self.notableMilliseconds, min(before, after))
         else { return nil }
         func text(_ length: Int64) -> String {
             DurationText.format(length < 1_000 ? .milliseconds(length) : .seconds(length / 1_000))

@@ -52,6 +52,9 @@ package struct FailedCheck: Equatable, Sendable {
 }
 
 extension LeaseStore {
+    /// How long the report of an absent member still counts.
+    private static var absentMilliseconds: UInt64 { 60_000 }
+
     /// Replaces the report of `member`, which has to repeat it for as long as it holds.
     package func report(
         _ failures: [FailedCheck],
@@ -79,7 +82,7 @@ extension LeaseStore {
         let problems = reports.flatMap { $0.value.items("problems") }.compactMap(ListedProblem.init)
         let checks = reports.filter {
             let age = now.unixMilliseconds - ($0.value["at"]?.integer ?? 0)
-            return present.contains(NodeName($0.name)) || age.magnitude < 60_000
+            return present.contains(NodeName($0.name)) || age.magnitude < Self.absentMilliseconds
         }
         .flatMap { name, report in
             report.items("items").map { (isOwn: $0.text("member") == name, item: $0) }

@@ -11,6 +11,9 @@ package import Vocabulary
 
 /// Sends messages, and manages incidents and silences.
 package struct MessageService: OperationService {
+    /// The most runs that a simulation reads.
+    private static let simulatedRunLimit = 20_000
+
     package let editor: Editor
 
     var runs: RunService { RunService(editor: editor) }
@@ -216,7 +219,7 @@ package struct MessageService: OperationService {
             let page = try await editor.tenancy.runs(filter)
             runs += page
             filter.before = page.last?.id
-        } while filter.before != nil && runs.count < 20_000
+        } while filter.before != nil && runs.count < Self.simulatedRunLimit
         let wantsEnds = rules.wantsRunNotices(of: caller.tenant)
         for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)

@@ -5,6 +5,8 @@ internal import Manifests
 internal import Vocabulary
 
 extension Accounts {
+    /// How many characters of a browser's name are kept.
+    private static let browserNameLimit = 200
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
     /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
     /// sign-in.
@@ -96,7 +98,7 @@ extension Accounts {
                 state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
             var session = credential(secret, by: issuer, for: lifetime)
             session.address = source.address
-            session.browser = String(browser.unicodeScalars.prefix(200))
+            session.browser = String(browser.unicodeScalars.prefix(Self.browserNameLimit))
             state.login.sessions.append(session)
             return secret
         }

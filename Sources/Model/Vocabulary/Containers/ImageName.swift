@@ -27,13 +27,15 @@ package struct ImageName: Hashable, Sendable {
 }
 
 extension ImageName {
+    /// The longest name of an image, with its registry and digest.
+    private static let nameBytes = 512
     private static let lowercase = "abcdefghijklmnopqrstuvwxyz0123456789"
     private static let letters = lowercase + lowercase.uppercased()
 
     /// Parses an image name; returns `nil` for other forms, such as podman's `dir:/path`.
     package init?(_ text: String) {
         let halves = text.parts(between: "@")
-        guard text.utf8.count <= 512, halves.count <= 2 else { return nil }
+        guard text.utf8.count <= Self.nameBytes, halves.count <= 2 else { return nil }
         var path = halves[0].parts(between: "/")
         let last = path.removeLast().parts(between: ":")
         let hasRegistry = path.first.map(Self.namesRegistry) ?? false

@@ -2,6 +2,9 @@
 
 /// A bind mount, such as `/srv/in:/in:ro`.
 package struct Mount: Hashable, Sendable, CustomStringConvertible {
+    /// The longest path of a mount.
+    private static let pathBytes = 1_024
+
     /// The path on the host.
     package let source: String
     /// The path in the container.
@@ -29,7 +32,7 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
     /// Returns `text` without redundant slashes, or `nil` if it is not a valid mount path.
     private static func path(_ text: String) -> String? {
         let segments = text.parts(between: "/").filter { !$0.isEmpty }
-        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024,
+        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= Self.pathBytes,
             text == text.sanitized,
             !segments.contains("."), !segments.contains("..")
         else { return nil }

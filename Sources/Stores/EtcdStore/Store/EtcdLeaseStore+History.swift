@@ -9,6 +9,7 @@ extension EtcdLeaseStore {
     package func identify() async throws(StoreError) -> StoreIdentity {
         if ifSuccessful({ try reachability.check() }) == nil { resetCaches() }
         let known = try await findIdentity()
+        // Deleting a key that never exists makes this a write, which goes through consensus.
         let response = try await send(
             EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.absent)])
         )
@@ -99,7 +100,7 @@ extension EtcdLeaseStore {
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
         var jobs: [UID] = []
         try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) { entries in
-            for entry in entries where entry.key.bytes.last == UInt8(ascii: "c") {
+            for entry in entries where entry.key.bytes.last == StoreKeys.cursorSuffix {
                 jobs.append(try job(of: entry.key))
             }
         }

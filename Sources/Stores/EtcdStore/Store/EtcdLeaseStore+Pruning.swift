@@ -32,7 +32,7 @@ extension EtcdLeaseStore {
             for entry in entries {
                 try decoding("the key \(entry.key)") {
                     let (uid, rest) = try keys.jobAndRest(entry.key, under: keys.jobs)
-                    if rest == [UInt8(ascii: "c")] {
+                    if rest == [StoreKeys.cursorSuffix] {
                         storedJobs[uid, default: .init()].cursor = try CursorValue(entry.value)
                         storedJobs[uid, default: .init()].cursorRevision = entry.modified
                     } else {

@@ -23,8 +23,11 @@ extension Array {
 }
 
 extension TimerRecord {
+    /// The size from which a timer's size is recorded.
+    private static let recordedBytes = 4_096
+
     /// The value of the timer's queue key: the size of its data, unless that is negligible.
-    var sizeValue: [UInt8] { dataBytes < 4_096 ? [] : Array("\(dataBytes)".utf8) }
+    var sizeValue: [UInt8] { dataBytes < Self.recordedBytes ? [] : Array("\(dataBytes)".utf8) }
 
     var dataBytes: Int { plan.data.byteCount + (next?.data.byteCount ?? 0) }
 

@@ -95,10 +95,10 @@ extension EtcdSlice {
         var stored = StoredJob()
         for entry in response.entries {
             switch entry.key.bytes.last {
-            case UInt8(ascii: "c"):
+            case StoreKeys.cursorSuffix:
                 stored.cursor = try CursorValue(entry.value)
                 stored.cursorRevision = entry.modified
-            case UInt8(ascii: "g"):
+            case StoreKeys.headerSuffix:
                 stored.policy = try JobHeaderValue(entry.value)
                 stored.policyRevision = entry.modified
             default: throw UnreadableValue()

@@ -73,6 +73,10 @@ struct StoreKeys: Sendable {
 
     /// Two keys per job: its cursor (run state) and its policy (the settings that claims check).
     var jobs: EtcdKey { key("j/") }
+    /// The last bytes of the keys of a job's cursor and of its header.
+    static let cursorSuffix = UInt8(ascii: "c")
+    static let headerSuffix = UInt8(ascii: "g")
+
     func job(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/") }
     func cursor(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/c") }
     func policy(_ uid: UID) -> EtcdKey { key("j/", uid.text, "/g") }

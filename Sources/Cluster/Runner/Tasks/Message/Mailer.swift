@@ -7,6 +7,8 @@ internal import Vocabulary
 
 /// Calls sendmail(8) as cron does.
 struct Mailer: Sendable {
+    /// How much of the end of sendmail's output is kept for a message.
+    private static let outputBytes = 400
     private static let count = Atomic(0)
 
     let host: TaskHost
@@ -67,7 +69,7 @@ struct Mailer: Sendable {
         let name = "mail-\(Machine.processID)-\(Self.count.add(1, ordering: .relaxed).newValue)"
         let child = try host.spawn(command, named: name, on: loop) { event, cgroup in
             if case .output(_, let bytes) = event {
-                output.withLock { $0 = ($0 + bytes).suffix(400) }
+                output.withLock { $0 = ($0 + bytes).suffix(Self.outputBytes) }
             }
             guard case .exited(let exit) = event, let child = running.withLock({ $0.take() }) else {
                 return

@@ -8,6 +8,9 @@ internal import Vocabulary
 extension Sender {
     /// Sends a request and any follow-up of the same attempt, within ``Sender/timeout``.
     struct Exchange: Sendable {
+        /// How much of a response is examined.
+        private static let responseBytes = 16_384
+
         /// How long to wait for a channel's redundant servers (replicas) once one has accepted.
         ///
         /// A channel makes one attempt at a time, so a hung replica would delay all alerts.
@@ -133,7 +136,10 @@ extension Sender {
                 return .success(
                     ChannelResponse(
                         status: response.status,
-                        body: String(decoding: response.body.prefix(16_384), as: UTF8.self),
+                        body: String(
+                            decoding: response.body.prefix(Self.responseBytes),
+                            as: UTF8.self
+                        ),
                         retryAfter: response.header("retry-after"),
                         at: SystemClock.wall
                     )

@@ -60,6 +60,9 @@ enum PodResponse: Equatable, Sendable {
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod, "Operations".
 package final class PodAPI: Sendable {
+    /// How much of an error's body is kept.
+    private static let errorBytes = 16_384
+
     /// Why Pods could not be listed or removed.
     package struct Failure: Error, CustomStringConvertible {
         package let message: String
@@ -261,7 +264,7 @@ package final class PodAPI: Sendable {
             + TaskTemplate.escapedForURL(container.name)
         let text = Mutex<[UInt8]>([])
         try await stream(path, as: .logs, within: Self.shortTimeout) { bytes in
-            text.withLock { $0 += bytes.prefix(16_384 - $0.count) }
+            text.withLock { $0 += bytes.prefix(Self.errorBytes - $0.count) }
         }
         return text.withLock(\.self).split(separator: 0x0A)
             .map { String(decoding: $0, as: UTF8.self) }

@@ -7,6 +7,9 @@ internal import Vocabulary
 /// A read ends when the kubelet, Kubernetes' agent on the Pod's machine, rotates the log file. The
 /// next read overlaps it on purpose: if no known line comes again, some may have been missed.
 struct PodLog {
+    /// How much of the kubelet's error is kept.
+    private static let errorBytes = 300
+
     enum Piece: Equatable {
         case text([UInt8])
         /// A possible gap: the following text is not known to continue the previous text.
@@ -81,7 +84,8 @@ struct PodLog {
             let time = line.prefix(40).prefix { $0 != 0x20 }
             guard time.count >= 20, time[4] == UInt8(ascii: "-"), time[10] == UInt8(ascii: "T")
             else {
-                kubeletError = String(decoding: line.prefix(300), as: UTF8.self).sanitized
+                kubeletError =
+                    String(decoding: line.prefix(Self.errorBytes), as: UTF8.self).sanitized
                 return
             }
             isRestKept = isNew(String(decoding: time, as: UTF8.self))
