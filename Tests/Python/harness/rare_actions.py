@@ -6,6 +6,8 @@ import signal
 import subprocess
 from collections.abc import Callable
 
+import requests
+
 from harness.cluster import Cluster, eventually
 from harness.judge import ANSWER_SECONDS, Judge, in_seconds, patiently
 
@@ -27,6 +29,20 @@ def cancel_start(judge: Judge) -> None:
     eventually(lambda: judge.tenant.runs("queued"))
     judge.tenant.start("queued")
     judge.expect_refusal("job", "cancel", "queued", is_done=lambda _: not judge.cluster.ask("GET", "triggers", job="queued")["items"])
+
+
+def start_paused_job(judge: Judge) -> None:
+    """Before an app's start is refused, the store is asked whether the same request has succeeded earlier."""
+    judge.cluster.add({"paused": {"worker": {"app": "billing", "handler": "close"}}})
+    judge.cluster.ask("POST", "jobs/paused:pause", {})
+    url, headers = f"{judge.cluster.url_of('n1')}/v1/work:start", {"Authorization": f"Bearer {judge.cluster.worker_token('billing')}"}
+
+    def status() -> int:
+        return requests.post(url, json={"job": "paused"}, headers=headers, timeout=ANSWER_SECONDS).status_code
+
+    with contextlib.suppress(requests.Timeout):
+        eventually(lambda: status() != 401, what="the node knows the token")
+        assert status() == 503
 
 
 def edit_in_store(judge: Judge) -> None:
@@ -91,6 +107,7 @@ ACTIONS: dict[str, Callable[[Judge], None]] = {
     "closeSession(_:)": stop_node,
     "eventHead()": reuse_tenant_name,
     "lastFailures(in:)": show_status,
+    "recordedStart(of:author:)": start_paused_job,
     "restore(past:)": restore_backup,
     "skips(of:from:through:limit:)": ask_why_skipped,
     "applyFlowOrder(_:posting:)": approve_run,
