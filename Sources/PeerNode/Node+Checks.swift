@@ -114,7 +114,7 @@ extension NodeContext {
     /// Warns where tasks can reach another tenant's secrets, or the cluster's key.
     private func checkIsolation(under rule: HostRule) async -> [CheckResult] {
         let active: [String]
-        do throws(Problem) { active = try await replica.tenantsWithJobs() } catch {
+        do { active = try await replica.tenantsWithJobs() } catch {
             return [.warn(.replica, error.reason, fix: "rota doctor --local")]
         }
         let (host, keyFile) = (settings.host, settings.member.keyFile)

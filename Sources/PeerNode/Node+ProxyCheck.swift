@@ -22,7 +22,7 @@ extension NodeContext {
             let rule = ifValid({ try AddressRule(settings.host.addresses) })
         else { return [] }
         let jobs: [ObjectRecord]
-        do throws(Problem) {
+        do {
             jobs = try await replica.page(of: .job, in: nil, after: nil, limit: Self.jobLimit)
         } catch {
             return [.warn(.replica, error.reason, fix: "rota doctor --local")]

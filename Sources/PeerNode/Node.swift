@@ -35,7 +35,7 @@ package struct Node: Sendable {
             keys: context.keys.keys,
             store: context.store
         )
-        var router = NodeAPI(node: context).router { request async throws(Problem) in
+        var router = NodeAPI(node: context).router { request async throws in
             try await authorizer.principal(of: request)
         }
         if settings.member.tls != nil {

@@ -3,6 +3,7 @@
 internal import Documents
 internal import HTTPService
 internal import Manifests
+internal import Operations
 package import Vocabulary
 
 extension Call {

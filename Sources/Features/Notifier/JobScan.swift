@@ -93,7 +93,7 @@ struct JobScan {
         _ job: Job,
         to snapshot: inout JobSnapshot,
         at now: Instant
-    ) async throws(Problem) -> Instant? {
+    ) async throws -> Instant? {
         guard
             let pings = try await PingDeadlines(of: record, job, zones: host.zones, in: host.store)
         else { return nil }

@@ -56,7 +56,7 @@ extension SendingHost {
         let names = rules.channels[key]?.spec.secretReferences.storedNames ?? []
         var decryptor = SecretDecryptor(replica, vault: vault)
         let secrets: DecryptedSecrets
-        do throws(Problem) {
+        do {
             guard try await replica.hold() == nil else {
                 return Attempt(.later, "the cluster is on hold")
             }
@@ -105,7 +105,7 @@ package actor MessageRuleCache {
     /// Returns the rules, reloading them first if the job list has changed.
     ///
     /// - Throws: If the replica cannot be read.
-    package func current() async throws(Problem) -> MessageRules {
+    package func current() async throws -> MessageRules {
         let now = await replica.position()
         guard now != position else { return rules }
         let read = try await replica.messageRules(of: nil)

@@ -129,7 +129,7 @@ package struct RunMessages: Sendable {
         // The run's log has the text already.
         (message.isPrivate, message.isRunOutput) = (true, true)
         let attempt: Attempt
-        do throws(Problem) {
+        do {
             if let channel {
                 try await log.post([message], keep: channel.value.keep)
                 return await host.wakeNotifier()

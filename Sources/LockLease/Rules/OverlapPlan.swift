@@ -64,11 +64,6 @@ struct OverlapPlan: Equatable {
     }
 }
 
-extension KillOrder {
-    /// The author recorded on kill orders issued by the overlap policy `replace`.
-    package static let replaceAuthor = "overlap: replace"
-}
-
 extension SkipRange {
     /// Returns a range that covers a single scheduled time.
     package static func single(_ time: Instant, because reason: SkipReason) -> Self {

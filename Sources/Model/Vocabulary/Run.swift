@@ -235,6 +235,9 @@ package struct RunRecord: Equatable, Sendable {
 
 /// A durable order to end one run.
 package struct KillOrder: Equatable, Sendable {
+    /// The author recorded on kill orders issued by the overlap policy `replace`.
+    package static let replaceAuthor = "overlap: replace"
+
     package var run: RunID
     package var author: String
     /// The time between TERM and KILL; `nil` to use the job's setting.
