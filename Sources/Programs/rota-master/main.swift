@@ -3,4 +3,5 @@
 internal import Master
 internal import Platform
 
+DetachedThread.exitIfForbidden()
 Terminal.exit(await MasterCommand.main(Array(CommandLine.arguments.dropFirst())))

@@ -3,4 +3,5 @@
 internal import PeerNode
 internal import Platform
 
+DetachedThread.exitIfForbidden()
 Terminal.exit(await NodeCommand.main(Array(CommandLine.arguments.dropFirst())))

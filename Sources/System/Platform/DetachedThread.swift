@@ -27,6 +27,22 @@ package enum DetachedThread {
         pthread_detach(thread)
     }
 
+    /// Ends the process with an explanation if it may not start threads, which every program needs.
+    ///
+    /// The C library falls back to clone(2) only if clone3(2) is missing, and not if it is forbidden.
+    package static func exitIfForbidden() {
+        let (thread, code) = create {}
+        if code == 0 { pthread_detach(thread) }
+        guard code == EPERM else { return }
+        let text = """
+            cannot start a thread: a seccomp profile forbids clone3. Update the container runtime, \
+            or let the profile answer unknown system calls with ENOSYS
+
+            """
+        Terminal.write(Array(text.utf8), to: .errors)
+        Terminal.exit(1)
+    }
+
     /// Blocks the calling thread for up to a second; a signal may end the wait early.
     package static func sleep(for duration: Duration) {
         usleep(useconds_t(min(max(duration, .zero), .seconds(1)) / .microseconds(1)))

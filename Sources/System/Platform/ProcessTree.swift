@@ -78,7 +78,10 @@ package struct ProcessTree: Equatable, Sendable {
                 now.startTime == member.startTime
             else { continue }
             for number in signal.numbers {
-                _ = pidfd >= 0 ? clinux_pidfd_signal(pidfd, number) : kill(member.processID, number)
+                // A seccomp profile may allow a pidfd, but no signal through it.
+                let isDone =
+                    pidfd >= 0 && (clinux_pidfd_signal(pidfd, number) == 0 || errno == ESRCH)
+                if !isDone { kill(member.processID, number) }
             }
         }
     }

@@ -1,9 +1,12 @@
 """Tasks start and end on the oldest supported kernel. The system tests also follow the tutorial there."""
 
+import subprocess
 from pathlib import Path
 
-from harness.cluster import Cluster, eventually
-from harness.old_kernel import on_old_kernel
+import pytest
+
+from harness.cluster import PROGRAMS, Cluster, eventually
+from harness.old_kernel import CLONE3, FILTER, PIDFD_SEND_SIGNAL, Filter, forbidding, hide_cgroups, on_old_kernel, restrict_this_thread
 
 
 def is_running(process: str) -> bool:
@@ -13,8 +16,15 @@ def is_running(process: str) -> bool:
         return False
 
 
-def test_a_task_gets_no_descriptors_and_a_kill_ends_its_whole_tree() -> None:
+@pytest.mark.parametrize(
+    "rules, has_cgroups",
+    [(FILTER, True), (FILTER, False), (forbidding(PIDFD_SEND_SIGNAL), False)],
+    ids=["4.18", "4.18-no-cgroups", "no-pidfd-signals"],
+)
+def test_a_task_gets_no_descriptors_and_a_kill_ends_its_whole_tree(rules: Filter, has_cgroups: bool) -> None:
     def check() -> None:
+        if not has_cgroups:
+            hide_cgroups()
         with Cluster() as cluster:
             folder = cluster.folder / "effects"
             folder.mkdir()
@@ -40,4 +50,10 @@ def test_a_task_gets_no_descriptors_and_a_kill_ends_its_whole_tree() -> None:
             cluster.rota("kill", next(cluster.all("runs", job="tree"))["id"], "--wait", "--yes")
             assert not any(map(is_running, processes))
 
-    on_old_kernel(check)
+    on_old_kernel(check, rules)
+
+
+@pytest.mark.parametrize("program", ["rota", "rota-node", "rota-master"])
+def test_a_profile_that_forbids_threads_is_named(program: str) -> None:
+    done = subprocess.run([PROGRAMS / program, "--help"], preexec_fn=lambda: restrict_this_thread(forbidding(CLONE3)), capture_output=True)
+    assert done.returncode == 1 and b"seccomp" in done.stderr, done
