@@ -127,6 +127,7 @@ import Vocabulary
         let store = try PostgresLeaseStore(url: "postgres://\(schema):plain@\(place)")
         let error = await expectFailure(\.isIncompatible) { try await store.identify() }
         #expect(error?.description.contains("GRANT CREATE ON DATABASE postgres") == true)
+        #expect(error?.description.contains("GRANT USAGE, CREATE ON SCHEMA") == true)
     }
 
     @Test(.tags(.integration)) func `is not reached with a wrong password or database`()

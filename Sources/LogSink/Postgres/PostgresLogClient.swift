@@ -116,8 +116,7 @@ extension LogError {
         case .insufficientPrivilege:
             self = .misconfigured(
                 """
-                log: \(detail); \(user) must own the schema \(url.schema), or be allowed to create \
-                it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO <user>
+                log: \(detail); \(user) \(url.neededRights)
                 """
             )
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")

@@ -54,8 +54,7 @@ extension StoreError {
         case .insufficientPrivilege:
             self = .incompatible(
                 """
-                \(address): \(detail). \(user) must own the schema \(url.schema), or be allowed to \
-                create it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO that user
+                \(address): \(detail). \(user) \(url.neededRights)
                 """
             )
         case .tooManyConnections:

@@ -78,11 +78,20 @@ package struct SchemaAddress: Sendable {
             throw Self.invalid(
                 """
                 \(error.message) in the postgres:// URL. Use the form \
-                postgres://user@host:5432/database?schema=\(defaultSchema), and escape special \
-                characters as %xx
+                postgres://user@host:5432/database?schema=\(defaultSchema), with the parameters \
+                that this build's libpq knows, and escape special characters as %xx
                 """
             )
         }
+    }
+
+    /// What a user must be allowed, and how to grant it; the end of a sentence about that user.
+    package var neededRights: String {
+        """
+        must be allowed to create tables in the schema \(schema). If that exists: GRANT USAGE, \
+        CREATE ON SCHEMA \(schema) TO that user. Otherwise: GRANT CREATE ON DATABASE \
+        \(address.database ?? "") TO that user
+        """
     }
 
     /// The server's settings that Rota sets itself, whatever the URL's `options` say.
