@@ -115,7 +115,7 @@ extension NodeContext {
     private func checkIsolation(under rule: HostRule) async -> [CheckResult] {
         let active: [String]
         do { active = try await replica.tenantsWithJobs() } catch {
-            return [.warn(.replica, error.reason, fix: "rota doctor --local")]
+            return [.warn(.replica, error.problem.reason, fix: "rota doctor --local")]
         }
         let (host, keyFile) = (settings.host, settings.member.keyFile)
         return rule.gaps(among: active, on: host, taskUser: host.taskUser ?? HostUser.own.name) {

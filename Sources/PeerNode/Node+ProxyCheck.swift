@@ -25,7 +25,7 @@ extension NodeContext {
         do {
             jobs = try await replica.page(of: .job, in: nil, after: nil, limit: Self.jobLimit)
         } catch {
-            return [.warn(.replica, error.reason, fix: "rota doctor --local")]
+            return [.warn(.replica, error.problem.reason, fix: "rota doctor --local")]
         }
         let urls = jobs.flatMap { job -> [String] in
             guard case .http(let task)? = job.validJob?.spec.task else { return [] }

@@ -59,7 +59,7 @@ enum UserCommand {
             print(site.link(try await accounts.link(for: .user(name), by: source)))
             return 0
         } catch {
-            throw MemberError("\(error.detail) \(error.hint)")
+            throw MemberError("\(error.problem.detail) \(error.problem.hint)")
         }
     }
 }

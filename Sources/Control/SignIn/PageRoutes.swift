@@ -41,10 +41,10 @@ struct PageRoutes: Sendable {
                     let next = path == LoginRoutes.pagePath ? LoginRoutes.path(for: code) : "/"
                     let home = HTTPResponse.redirect(to: call.request.prefix + next)
                     return sessions.settingCookie(secret, in: home, to: call.request)
-                } catch { page.problem = error }
+                } catch { page.problem = error.problem }
             }
             do { return try await show(page) } catch {
-                return Page(request: call.request, problem: error).failure()
+                return Page(request: call.request, problem: error.problem).failure()
             }
         }
     }
@@ -79,7 +79,7 @@ struct PageRoutes: Sendable {
             tokens = try await redeem(page)
         } catch {
             // Unauthenticated clients can get this far, and must not be able to fill the audit log.
-            sessions.logRefusal(error, page.request)
+            sessions.logRefusal(error.problem, page.request)
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)

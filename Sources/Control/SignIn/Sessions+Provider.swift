@@ -27,12 +27,12 @@ extension Sessions {
             guard let secret else { throw claims.noRole }
             return secret
         } catch {
-            logRefusal(error, of: source.name, request, details: details)
+            logRefusal(error.problem, of: source.name, request, details: details)
             let wait = refusalThrottle.withLock {
                 $0.attempt(source.name, from: request.peer, at: SystemClock.monotonic)
             }
             guard wait == nil else { throw error }
-            details.insert("reason: \(error.detail.sanitized)", at: 0)
+            details.insert("reason: \(error.problem.detail.sanitized)", at: 0)
             // If the store is unavailable, the log line is enough.
             await bestEffort { try await accounts.recordRefusal(of: source, details: details) }
             throw error

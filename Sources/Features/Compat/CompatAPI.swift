@@ -64,7 +64,7 @@ package struct CompatAPI: Sendable {
         do {
             let response = try await endpoint.respond(call)
             return response.reportingIgnored(call.tracker.ignoredFields(of: request))
-        } catch { return endpoint.errorResponse(error) }
+        } catch { return endpoint.errorResponse(error.problem) }
     }
 
     /// Records a failed run for each job whose pings have stopped; loops until cancelled.

@@ -36,7 +36,7 @@ struct PingEndpoint: Endpoint {
         do {
             try await member.operations.pings.ping(job, signal, id: digits, body: body, as: caller)
         } catch {
-            record(error, for: job.key)
+            record(error.problem, for: job.key)
             throw error
         }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
@@ -61,7 +61,7 @@ struct PingEndpoint: Endpoint {
             // A malformed ping must create no job.
             guard call.request.parameter("create") != "1" else { throw error }
             if let key = await ifAvailable({ try await job(named: name, call).record.key }) {
-                record(error, for: key)
+                record(error.problem, for: key)
             }
             throw error
         }

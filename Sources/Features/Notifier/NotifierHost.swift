@@ -61,7 +61,7 @@ extension SendingHost {
                 return Attempt(.later, "the cluster is on hold")
             }
             secrets = try await decryptor.decrypt(names, of: key.tenant)
-        } catch { return Attempt(.later, error.detail) }
+        } catch { return Attempt(.later, error.problem.detail) }
         if let name = names.first(where: { secrets.values[$0] == nil }) {
             return Attempt(.later, DecryptedSecrets.missingValueMessage(of: name))
         }

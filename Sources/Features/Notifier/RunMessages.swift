@@ -143,9 +143,9 @@ package struct RunMessages: Sendable {
             // The host's mailer has a queue of its own.
             attempt = await host.deliver(MessageDelivery(message, by: .sendmail))
         } catch {
-            guard ![.unavailable, .storageFull].contains(error.kind) else { throw error }
-            host.log.error("message.not-sent", ["run": run.id.text, "why": error.detail])
-            attempt = Attempt(.refused, error.detail)
+            guard ![.unavailable, .storageFull].contains(error.problem.kind) else { throw error }
+            host.log.error("message.not-sent", ["run": run.id.text, "why": error.problem.detail])
+            attempt = Attempt(.refused, error.problem.detail)
         }
         await record(attempt, of: message)
     }

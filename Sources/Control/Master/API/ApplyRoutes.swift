@@ -40,7 +40,7 @@ struct ApplyRoutes: RouteGroup {
                 as: caller(request),
                 query.dryRun.isDryRun ? .dryRun : .change(try request.call.requestID())
             )
-        } catch .wouldPruneAll(.job) where query.prunes {
+        } catch  where query.prunes && error.problem == .wouldPruneAll(.job) {
             throw Problems.routes.wouldPruneAllJobs(request.tenant).with(
                 errors: Problem.wouldPruneAll(.job).errors
             )

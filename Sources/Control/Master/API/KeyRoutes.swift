@@ -6,6 +6,7 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Membership
+internal import Operations
 internal import Platform
 internal import Sealing
 internal import Vocabulary

@@ -82,7 +82,7 @@ enum MasterAPI {
                 do {
                     return try await IdempotencyKeys(master: master).respond(call, by: route)
                 } catch  where error.problem.kind.status < 500 && call.filter.isLimited {
-                    throw try await JobNameMask.applied(to: error, master, for: call)
+                    throw try await JobNameMask.applied(to: error.problem, master, for: call)
                 }
             }
             return guarded

@@ -112,7 +112,7 @@ extension MasterContext {
             if let later { return job.isPaused(at: later) ? Reasons.waits.awaitsResume() : nil }
             return try await waitReader(for: nil).waits(of: record, job)?
                 .diagnosis(of: .timers(since: clock.now, build: build)).reason
-        } catch { return error.reason }
+        } catch { return error.problem.reason }
     }
 }
 

@@ -5,6 +5,7 @@ internal import Documents
 internal import LockLease
 internal import LogSink
 internal import MemberAPI
+internal import Operations
 internal import Platform
 internal import Vocabulary
 
@@ -83,7 +84,7 @@ struct RunPage {
             let first = try await log.next()
             return .success((log, first))
         } catch {
-            return .failure(error)
+            return .failure(error.problem)
         }
     }
 
@@ -104,7 +105,7 @@ struct RunPage {
                 counts["logs", default: 0] += 1
             }
         } catch {
-            recordMissingLog(run, because: error.detail)
+            recordMissingLog(run, because: error.problem.detail)
         }
         return nil
     }

@@ -2,6 +2,7 @@
 
 internal import HTTPService
 internal import MemberAPI
+internal import Operations
 internal import SignIn
 internal import Vocabulary
 

@@ -19,12 +19,12 @@ extension MasterContext {
         let pool = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name)).key
         let members = try await jobs(in: tenant, within: caller.filter).filter { $0.pool == name }
         let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
-        let waiting = try await store.startOutlook(perJob: 0).waitingJobs
+        let jobs = try await store.startOutlook(perJob: 0).waitingJobs
             .filter { priorities[$0] != nil }
         var starts = try await store.dueStarts(perJob: limit)
             .filter { priorities[$0.key.job] != nil }
         let due = Set(starts.map(\.id))
-        for job in waiting.sorted() where starts.count < limit {
+        for job in jobs.sorted() where starts.count < limit {
             starts += try await store.pendingStarts(of: job).filter { !due.contains($0.id) }
         }
         let runs = try await store.runs(inPool: pool)
@@ -48,10 +48,8 @@ extension MasterContext {
     func views(ofPools pools: [ObjectRecord]) async throws -> [PoolView] {
         guard let tenant = pools.first?.key.tenant else { return [] }
         let jobs = try await upcoming.summaries(of: tenant, withNext: false, at: clock.now).first
-        let (slots, outlook) = try await (
-            try await store.dryRunClaims(ClaimQuery(pools: pools.map(\.key))).pools,
-            try await store.startOutlook(perJob: Sharding.limit)
-        )
+        let slots = try await store.dryRunClaims(ClaimQuery(pools: pools.map(\.key))).pools
+        let outlook = try await store.startOutlook(perJob: Sharding.limit)
         let shards = Dictionary(grouping: outlook.due.filter(\.cause.isShard), by: \.key.job)
         let summary = try await editor.timerSummary()
         var (waiting, due) = ([String: Int](), [String: Instant]())

@@ -203,7 +203,7 @@ extension MasterContext {
             try await complete(&job)
         } catch {
             guard !request.query.isDryRun else { throw error }
-            job.status.codedWarnings.append(Reasons.warnings.statusIncomplete(error.reason))
+            job.status.codedWarnings.append(Reasons.warnings.statusIncomplete(error.problem.reason))
         }
         job.isDryRun = request.query.isDryRun
         job.status.codedWarnings += warnings

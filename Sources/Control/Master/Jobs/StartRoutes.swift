@@ -55,7 +55,7 @@ struct StartRoutes: RouteGroup {
             result = .success(
                 await master.view(ofNew: pendingStart, waiting: .seconds(5), within: caller.filter)
             )
-        } catch { result = .failure(error) }
+        } catch { result = .failure(error.problem) }
         _ = try await operations.jobs.remove(name, expecting: .anything, as: caller)
         return try result.get()
     }
