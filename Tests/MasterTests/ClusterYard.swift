@@ -7,6 +7,7 @@ import HTTPClient
 import LockLease
 import MemberAPI
 import Membership
+import Operations
 import Platform
 import Sealing
 import StoreOpening

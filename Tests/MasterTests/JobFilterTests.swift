@@ -32,7 +32,7 @@ import Vocabulary
 }
 
 @Suite struct `Which runs are asked for` {
-    private func question(_ query: [(String, String)]) throws(Problem) -> RunFilter {
+    private func question(_ query: [(String, String)]) throws -> RunFilter {
         try RunFilter(RunFilterQuery(query: query), in: "t")
     }
 

@@ -39,7 +39,7 @@ import Vocabulary
         ]
         let router = Router(
             routes: routes,
-            identify: { [reader] _ async throws(Problem) in reader }
+            identify: { [reader] _ in reader }
         ) { $1 }
         let request = HTTPRequest(
             method: method,
@@ -115,7 +115,7 @@ import Vocabulary
 @Suite struct `Conditions of a request` {
     private let key = ObjectKey(tenant: "t", kind: .job, name: "a")
 
-    private func conditions(_ headers: [(String, String)]) throws(Problem) -> Conditions {
+    private func conditions(_ headers: [(String, String)]) throws -> Conditions {
         try Conditions(
             HTTPRequest(
                 method: "PUT",
@@ -190,8 +190,8 @@ extension Conditions {
     fileprivate func expectation(
         of key: ObjectKey,
         on present: ObjectRecord?
-    ) throws(Problem) -> EditExpectation? {
-        do throws(Problem) {
+    ) throws -> EditExpectation? {
+        do {
             return try expectation.edit(of: key, on: present)
         } catch {
             throw error.naming(headersFor: key)
@@ -200,7 +200,7 @@ extension Conditions {
 
     /// Checks the conditions at once, for actions that don't write `present`, such as a run's
     /// start.
-    fileprivate func check(_ present: ObjectRecord) throws(Problem) {
+    fileprivate func check(_ present: ObjectRecord) throws {
         try expectation.check(present)
     }
 }

@@ -238,7 +238,7 @@ import Vocabulary
     private let now = Instant(unixSeconds: 1_800_000_000)
 
     private func refusal(_ document: Value) -> String? {
-        do throws(Problem) {
+        do {
             try BackfillOptions(BackfillRequest(checking: document)).check(at: now)
             return nil
         } catch {

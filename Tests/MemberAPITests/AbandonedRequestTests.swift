@@ -28,7 +28,7 @@ import Vocabulary
             return HTTPResponse(status: hasRead ? 200 : 503, body: .bytes([]))
         }
         let reader = Principal(name: "li", tenant: "acme", role: .reader)
-        let router = Router(routes: [route], identify: { _ async throws(Problem) in reader }) { $1 }
+        let router = Router(routes: [route], identify: { _ in reader }) { $1 }
         var request = HTTPRequest(method: method, path: "/v1/x")
         request.isAbandoned = { true }
         #expect(await router.respond(request).status == (goesOn ? 200 : 503))

@@ -49,7 +49,7 @@ private final class Site: Sendable {
                 return Self.stream()
             }.counted(as: .stream),
             Route("GET", "/plain", .role(.reader), takes: ["wait"]) { _ in .text("") },
-            Route("GET", "/wrong", .role(.reader)) { _ async throws(Problem) in
+            Route("GET", "/wrong", .role(.reader)) { _ in
                 throw Problem(.notFound, .relaying("No."))
             },
             Route("GET", "/log/{id}", .cluster) { _ in Self.stream() },
@@ -67,7 +67,7 @@ private final class Site: Sendable {
     ) async -> Int {
         let router = Router(
             routes: routes,
-            identify: { _ async throws(Problem) in principal },
+            identify: { _ in principal },
             shares: shares
         ) { $1 }
         var granted = 0

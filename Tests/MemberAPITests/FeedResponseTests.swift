@@ -7,7 +7,7 @@ import Vocabulary
 @testable import MemberAPI
 
 @Suite struct `A feed that is asked for again` {
-    private func revision(since: String?, seen: String?) throws(Problem) -> String? {
+    private func revision(since: String?, seen: String?) throws -> String? {
         let request = HTTPRequest(
             method: "GET",
             path: "/v1/events",

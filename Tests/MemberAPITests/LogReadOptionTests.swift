@@ -10,7 +10,7 @@ import Testing
     private func options(
         offset: Int,
         _ headers: [(name: String, value: String)]
-    ) throws(Problem) -> LogReadOptions {
+    ) throws -> LogReadOptions {
         let request = HTTPRequest(
             method: "GET",
             path: "/v1/runs/R/log",

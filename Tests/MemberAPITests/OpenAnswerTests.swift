@@ -35,7 +35,7 @@ private final class Registry: Sendable {
     func set(_ caller: Result<Principal, Problem>) { present.withLock { $0 = caller } }
     func revoke() { set(.failure(Problem(.notSignedIn, .relaying("Revoked.")))) }
 
-    func identify() throws(Problem) -> Principal {
+    func identify() throws -> Principal {
         count.withLock { $0 += 1 }
         return try present.withLock { $0 }.get()
     }
@@ -48,7 +48,7 @@ private final class Registry: Sendable {
     private func router(_ answer: @escaping @Sendable () async -> HTTPResponse) -> Router {
         Router(
             routes: [Route("GET", "/v1/thing", .role(.reader)) { _ in await answer() }],
-            identify: { [registry] _ async throws(Problem) in try registry.identify() }
+            identify: { [registry] _ in try registry.identify() }
         ) { $1 }
     }
 
@@ -115,7 +115,7 @@ private final class Registry: Sendable {
         var router = router(wait)
         if isForeign {
             router.compatHandler = { [registry] _, open in
-                open.bind(to: Registry.editor, credential: "key") { () async throws(Problem) in
+                open.bind(to: Registry.editor, credential: "key") {
                     try registry.identify()
                 }
                 return await wait()

@@ -8,7 +8,7 @@ import Vocabulary
     private func router(_ routes: [Route], as principal: Principal) -> Router {
         Router(
             routes: routes,
-            identify: { _ async throws(Problem) in principal },
+            identify: { _ in principal },
             hasTenant: { $0 == "Old One" }
         ) { $1 }
     }
@@ -75,7 +75,7 @@ import Vocabulary
         let routes = [Route("GET", "/healthz", .open) { _ in .text("ok") }]
         let router = Router(
             routes: routes,
-            identify: { _ async throws(Problem) in throw Problem(.notSignedIn, .relaying("who?")) }
+            identify: { _ in throw Problem(.notSignedIn, .relaying("who?")) }
         ) { $1 }
         let query = [(name: "probe", value: "7")]
         let request = HTTPRequest(method: "GET", path: "/healthz", query: query)

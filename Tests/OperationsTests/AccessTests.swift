@@ -13,7 +13,7 @@ import Vocabulary
         _ permission: Permission,
         _ operations: Operations,
         as caller: Caller
-    ) async throws(Problem) {
+    ) async throws {
         let (options, run) = (BackfillOptions(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
@@ -72,7 +72,7 @@ import Vocabulary
         let (head, words) = (await workshop.store.pulse().head, workshop.fleet.words)
         func kind(as role: Role) async -> Problem.Kind? {
             let caller = Caller(name: "li", tenant: "acme", role: role, clusterRole: role)
-            do throws(Problem) {
+            do {
                 try await perform(permission, workshop.operations, as: caller)
                 return nil
             } catch {

@@ -15,7 +15,7 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func faults(_ task: Value, besides others: Value = [:]) async -> String {
-        do throws(Problem) {
+        do {
             _ = try JobSpec(
                 checking: others.with(["shell": task]),
                 zones: shop.operations.editor.zones

@@ -27,7 +27,7 @@ import Vocabulary
         }
         if cancels { _ = try await runs.cancelStarts(of: "a", as: .editor) }
         var found = "unknown"
-        do throws(Problem) {
+        do {
             let progress = try await runs.progress(of: "a", at: time, as: worker)
             found = if case .ended(let end, _) = progress { end.rawValue } else { "\(progress)" }
         } catch { #expect(error.kind == .notFound) }

@@ -35,10 +35,10 @@ import Vocabulary
 
     /// The refusal of `manifests`, or `nil` if they are applied.
     private func refusal(_ manifests: [Value], pruning: Set<ManifestKind> = []) async -> Problem? {
-        do throws(Problem) {
+        do {
             _ = try await operations.manifests.apply(manifests, pruning: pruning, as: .editor)
             return nil
-        } catch { return error }
+        } catch { return error.problem }
     }
 
     @Test func `counts what it replaces or prunes, and changes nothing beyond the limit`()

@@ -10,7 +10,7 @@ import Vocabulary
         let workshop = try Workshop()
         let operations = workshop.operations
         let first = try await workshop.make("a").version
-        func replace(_ expectation: ObjectExpectation) async throws(Problem) -> WrittenObject {
+        func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
             workshop.clock.interrupt {
                 _ = try? await operations.pauses.pause("a", reason: "moving", as: .editor)
             }
@@ -82,7 +82,7 @@ import Vocabulary
     @Test func `of what is not there say so, or make it`() async throws {
         let workshop = try Workshop()
         let key = ObjectKey(tenant: "acme", kind: .job, name: "a")
-        func replace(_ expectation: ObjectExpectation) async throws(Problem) -> WrittenObject {
+        func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
             try await workshop.operations
                 .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }

@@ -25,7 +25,7 @@ private final class Shelf: Sendable {
 
     /// The numbers that pages of `limit` show one after the other, from the newest on.
     func listed(before end: Int64, limit: Int) async throws -> [Int64] {
-        let versions = FormerVersions(of: Self.job) { range, count async throws(Problem) in
+        let versions = FormerVersions(of: Self.job) { range, count in
             let entries = await self.store.ledger(in: range, limit: count)
             self.entriesRead.add(entries.count, ordering: .relaxed)
             return entries

@@ -59,7 +59,7 @@ import Vocabulary
         _ body: String,
         secret: String = "key"
     ) -> String? {
-        do throws(Problem) {
+        do {
             try HookDelivery(headers: headers, body: Array(body.utf8)).verify(
                 by: hook(scheme),
                 secrets: ["a new one", secret],
@@ -75,7 +75,7 @@ import Vocabulary
         body: String? = nil,
         headers: [(name: String, value: String)] = [],
         hasOldMembers: Bool = false
-    ) throws(Problem) -> (key: String, data: TimerData)? {
+    ) throws -> (key: String, data: TimerData)? {
         let delivery = HookDelivery(headers: headers, body: Array((body ?? self.body).utf8))
         switch delivery.evaluate(by: hook, of: spec, hasOldMembers: hasOldMembers) {
         case .accepted(let setting, let key): return (key.text, setting.data)

@@ -48,7 +48,7 @@ import Vocabulary
             ("Authorization", "Bearer \(token)"), ("X-AuthToken", "k"), ("X-Event", "e"),
         ]
         if let id { headers.append(("Idempotency-Key", id)) }
-        do throws(Problem) {
+        do {
             let view = try await operations.timers.deliver(
                 HookDelivery(headers: headers, body: Array(body)),
                 to: job.key
@@ -262,7 +262,7 @@ import Vocabulary
         let problem = Problems.timers.hookSecretMissing()
         let head = HookDelivery(headers: [], body: [])
         let begun = try await operations.timers.beginOversized(head, to: job.key) {
-            _ throws(Problem) in throw problem
+            _ in throw problem
         }
         await operations.timers.record(try #require(begun))
         try await operations.deliveries.flushAll()

@@ -27,7 +27,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await operations.editor.linking([deletion], in: "acme") {
                 _,
-                _ async throws(Problem) in
+                _ async throws in
                 _ = try await operations.manifests.apply([job], as: .editor)
                 throw .concurrentChange
             }

@@ -39,7 +39,7 @@ import Vocabulary
         let operations = workshop.operations
         try await workshop.make("a")
         let claimed = try await workshop.claim(operations.runs.start("a", as: .editor))
-        func retry() async throws(Problem) -> PendingStart {
+        func retry() async throws -> PendingStart {
             try await operations.repairs.retry(claimed.grant.run, as: .editor)
         }
         let open = await #expect(throws: Problem.self) { try await retry() }

@@ -23,7 +23,7 @@ import Vocabulary
 
     /// As in a burst, however slow this machine is.
     private func start(_ order: RunOrder, in manager: isolated RunManager) {
-        manager.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
+        manager.output.shortLogs.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
         manager.start(order)
     }
 
@@ -151,4 +151,8 @@ import Vocabulary
         #expect(try await fixture.log(of: order).count == 1)
         try await requireEventually { fixture.journal.isEmpty }
     }
+}
+
+extension RunManager {
+    fileprivate var isSinkDegraded: Bool { output.isSinkDegraded }
 }

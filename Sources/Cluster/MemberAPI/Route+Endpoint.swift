@@ -89,7 +89,7 @@ extension Payload {
             let reason =
                 field.isEmpty
                 ? error.reason : Reasons.validation.atField(String(field), error.reason)
-            throw Problem(error.problem.kind, reason, hint: error.hint, errors: error.errors)
+            throw Problem(error.kind, reason, hint: error.hint, errors: error.errors)
         }
     }
 }

@@ -11,7 +11,8 @@ extension RunLogWriter {
         fileprivate var isWriting = false
         /// The log for whose commit a deadline has been set.
         fileprivate var delayed: RunID?
-        fileprivate var lastBegin: MonotonicInstant?
+        /// When the latest run began.
+        var lastBegin: MonotonicInstant?
     }
 
     /// How long a log waits for others to share its commit, once no commit is in progress.

@@ -197,7 +197,7 @@ package struct HookDelivery: Sendable {
                     wider.advice(on: value) == nil
                     ? problems.hookParameterNotOneLine(name)
                     : problems.hookParameterInvalid(name, advice)
-                throw Problem(error.problem.kind, reason, hint: reason.text, errors: error.errors)
+                throw Problem(error.kind, reason, hint: reason.text, errors: error.errors)
             }
             throw error
         }
