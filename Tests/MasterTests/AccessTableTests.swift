@@ -12,20 +12,23 @@ import Vocabulary
 /// What these are to catch: a route without its check, and one that forgets whose thing it touches.
 @Suite(.tags(.integration))
 struct `Every route` {
-    private func routes(_ yard: ClusterYard) async throws -> [(method: String, pattern: String)] {
-        (try await yard.ask("GET", "/v1").document["routes"]?.array ?? []).compactMap {
+    private func routes(
+        _ cluster: MasterCluster
+    ) async throws -> [(method: String, pattern: String)] {
+        (try await cluster.ask("GET", "/v1").document["routes"]?.array ?? []).compactMap {
             $0.string?.split(separator: " ")
         }.map { (String($0[0]), String($0[1])) }
     }
 
     @Test func `lets in whom the table says`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         var tokens = [
-            ("nobody", "none"), ("stranger", try await yard.token(tenant: "other", role: .admin)),
+            ("nobody", "none"),
+            ("stranger", try await cluster.token(tenant: "other", role: .admin)),
         ]
         for tenant in ["acme", "*"] {
             for role in Role.allCases {
-                let made = try await yard.ask(
+                let made = try await cluster.ask(
                     "POST",
                     "/v1/tokens",
                     ["name": "li", "tenant": .string(tenant), "role": .string(role.word)]
@@ -39,13 +42,14 @@ struct `Every route` {
             ("admin-limited-to-an-app", ["app": "shop"]),
         ] {
             let browser = try await Browser(
-                yard,
+                cluster,
                 as: ["name": .string(name), "role": "admin"],
                 in: "acme"
             )
             tokens.append(("personal token of \(name)", try await browser.personalToken()))
             #expect(
-                try await yard.ask("PATCH", "/v1/users/\(name)?tenant=acme", change).status == 200
+                try await cluster.ask("PATCH", "/v1/users/\(name)?tenant=acme", change).status
+                    == 200
             )
         }
         for role in ["worker", "operator"] {
@@ -55,29 +59,29 @@ struct `Every route` {
             tokens.append(
                 (
                     "\(role) of the app acme",
-                    try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
+                    try await cluster.ask("POST", "/v1/tokens", wanted).document.text("token")
                 )
             )
         }
         var table = "The columns: \(tokens.map(\.0).joined(separator: ", ")).\n\n"
-        for (method, pattern) in try await routes(yard) {
+        for (method, pattern) in try await routes(cluster) {
             // Whoever gets in is refused for the unknown parameter, so that nothing is changed.
             let path = pattern.replacing(/\{\w+\}/, with: "acme") + "?tenant=acme&unknown=1"
             for (_, token) in tokens {
-                let status = try await yard.ask(method, path, token: token).status
+                let status = try await cluster.ask(method, path, token: token).status
                 table += [401, 403, 404].contains(status) ? "\(status) " : " in "
             }
             table += " \(method) \(pattern)\n"
         }
         try expectGolden(table, named: "access.txt")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `that changes what all apps share refuses the admin of one app`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let wanted: Value = ["name": "a", "role": "admin", "tenant": "*", "app": "shop"]
-        let token = try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
-        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
+        let token = try await cluster.ask("POST", "/v1/tokens", wanted).document.text("token")
+        let paths = try await cluster.ask("GET", "/v1/openapi.json").document["paths"]
         // The app's admin sees these objects, which are named like the app.
         let items: Value = [
             ["kind": "pool", "name": "shop", "spec": ["limit": 1]],
@@ -85,9 +89,9 @@ struct `Every route` {
             ["kind": "template", "name": "shop", "spec": ["text": "x"]],
             ["kind": "policy", "name": "shop", "spec": ["when": "lost", "channel": "shop"]],
         ]
-        #expect(try await yard.ask("POST", "/v1/apply", ["items": items]).status == 200)
+        #expect(try await cluster.ask("POST", "/v1/apply", ["items": items]).status == 200)
         var admitted: [String] = []
-        for (method, pattern) in try await routes(yard) where method != "GET" {
+        for (method, pattern) in try await routes(cluster) where method != "GET" {
             let operation = paths?[pattern]?[method.lowercased()]
             let body = operation?["requestBody"]?["content"]?["application/json"]
             let path = pattern.replacing("{tenant}", with: "default").replacing(
@@ -98,61 +102,67 @@ struct `Every route` {
             let isOwn = ["/v1/jobs/", "/v1/runs/", "/v1/sessions", "/v1/whoami"].contains(
                 where: pattern.hasPrefix
             )
-            guard !isOwn, try await yard.send(method, path, example, token: "none").status == 401
+            guard !isOwn, try await cluster.send(method, path, example, token: "none").status == 401
             else { continue }
             let headers = pattern.contains("{name}") ? ["If-Match": "*"] : [:]
-            let status = try await yard.send(method, path, example, headers: headers, token: token)
-                .status
+            let status = try await cluster.send(
+                method,
+                path,
+                example,
+                headers: headers,
+                token: token
+            )
+            .status
             if ![401, 403].contains(status) { admitted.append("\(status) \(method) \(pattern)") }
         }
         try expectGolden(admitted.joined(separator: "\n") + "\n", named: "app-changes.txt")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `but the backup refuses a backup token`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let wanted: Value = ["name": "nightly", "role": "backup", "tenant": "*"]
-        let token = try await yard.ask("POST", "/v1/tokens", wanted).document.text("token")
+        let token = try await cluster.ask("POST", "/v1/tokens", wanted).document.text("token")
         var admitted: [String] = []
-        for (method, pattern) in try await routes(yard) {
+        for (method, pattern) in try await routes(cluster) {
             let path = pattern.replacing(/\{\w+\}/, with: "acme")
-            let status = try await yard.send(method, path, token: token).status
+            let status = try await cluster.send(method, path, token: token).status
             // Open routes treat it like any stranger.
             guard ![401, 403].contains(status),
-                try await yard.send(method, path, token: "none").status == 401
+                try await cluster.send(method, path, token: "none").status == 401
             else { continue }
             admitted.append("\(status) \(method) \(pattern)")
         }
         #expect(admitted == ["200 GET /v1/cluster/backup"])
         #expect(
-            try await yard.send("POST", "/v1/sessions", ["token": .string(token)]).status == 403
+            try await cluster.send("POST", "/v1/sessions", ["token": .string(token)]).status == 403
         )
         for wrong: Value in [
             ["name": "a", "role": "backup"], wanted.with(["tenant": "shop"]),
             wanted.with(["app": "shop"]),
         ] {
-            #expect(try await yard.send("POST", "/v1/tokens", wrong).text.contains("--cluster"))
+            #expect(try await cluster.send("POST", "/v1/tokens", wrong).text.contains("--cluster"))
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     /// Answers the ids of what has no name.
-    private func hideMessages(_ yard: ClusterYard) async throws -> [String: String] {
+    private func hideMessages(_ cluster: MasterCluster) async throws -> [String: String] {
         let items: Value = [
             ["kind": "channel", "name": "hidden", "spec": ["type": "sendmail", "to": "ada"]],
             ["kind": "template", "name": "hidden", "spec": ["text": "x"]],
             ["kind": "policy", "name": "hidden", "spec": ["when": "lost", "channel": "hidden"]],
         ]
-        _ = try await yard.ask("POST", "/v1/apply", ["items": items])
-        let message = try await yard.ask(
+        _ = try await cluster.ask("POST", "/v1/apply", ["items": items])
+        let message = try await cluster.ask(
             "POST",
             "/v1/messages",
             ["channel": "hidden", "text": "x"]
         )
-        let silence = try await yard.ask("POST", "/v1/silences", ["subject": "hidden"])
+        let silence = try await cluster.ask("POST", "/v1/silences", ["subject": "hidden"])
         #expect([message.status, silence.status] == [202, 201])
-        let end = yard.master.context.clock.now.advanced(by: .seconds(600))
-        let window = try await yard.ask(
+        let end = cluster.master.context.clock.now.advanced(by: .seconds(600))
+        let window = try await cluster.ask(
             "POST",
             "/v1/windows",
             ["jobs": ["hidden"], "until": .of(end)]
@@ -165,32 +175,34 @@ struct `Every route` {
     }
 
     @Test func `hides another tenant's things, and another app's`() async throws {
-        let yard = try await ClusterYard()
-        let job = try await yard.make(
+        let cluster = try await MasterCluster()
+        let job = try await cluster.make(
             "hidden",
             ["shell": "true", "schedule": "@daily", "overlap": "queue"]
         )
-        let run = try await TestRuns(yard).start(job)[0].run
+        let run = try await TestRuns(cluster).start(job)[0].run
         let start =
-            try await yard.ask("POST", "/v1/jobs/hidden/runs").document["trigger"]?.integer ?? 0
-        _ = try await yard.ask(
+            try await cluster.ask("POST", "/v1/jobs/hidden/runs").document["trigger"]?.integer ?? 0
+        _ = try await cluster.ask(
             "PUT",
             "/v1/calendars/hidden",
             ["spec": [:]],
             headers: ["If-None-Match": "*"]
         )
-        _ = try await yard.ask("POST", "/v1/users", ["name": "hidden"])
-        let token = try await yard.ask("POST", "/v1/tokens", ["name": "hidden"]).document.text("id")
-        let stranger = try await yard.token(tenant: "other", role: .admin)
-        let app = try await yard.ask(
+        _ = try await cluster.ask("POST", "/v1/users", ["name": "hidden"])
+        let token = try await cluster.ask("POST", "/v1/tokens", ["name": "hidden"]).document.text(
+            "id"
+        )
+        let stranger = try await cluster.token(tenant: "other", role: .admin)
+        let app = try await cluster.ask(
             "POST",
             "/v1/tokens",
             ["name": "app", "role": "admin", "app": "hid"]
         ).document.text("token")
         let ids = [
             "runs": "\(run)", "triggers": "\(start)", "tokens": token, "tenants": "default",
-        ].merging(try await hideMessages(yard)) { $1 }
-        for (method, pattern) in try await routes(yard)
+        ].merging(try await hideMessages(cluster)) { $1 }
+        for (method, pattern) in try await routes(cluster)
         where pattern != "/v1/events" && (method == "GET" || pattern.contains("{")) {
             let noun = String(pattern.split(separator: "/").dropFirst().first ?? "")
             let path = pattern.replacing("{version}", with: "1").replacing(
@@ -202,7 +214,7 @@ struct `Every route` {
             for (token, refusals) in [
                 (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]), (app, [403, 404]),
             ] {
-                let answer = try await yard.send(
+                let answer = try await cluster.send(
                     method,
                     path + query,
                     body,
@@ -217,14 +229,15 @@ struct `Every route` {
                 )
             }
         }
-        try await yard.make("hid/own")
-        #expect(try await yard.ask("POST", "/v1/jobs/hid%2Fown/runs", token: app).status == 201)
-        try await yard.end()
+        try await cluster.make("hid/own")
+        #expect(try await cluster.ask("POST", "/v1/jobs/hid%2Fown/runs", token: app).status == 201)
+        try await cluster.end()
     }
 
     @Test func `is described with the headers about tenants that it reads`() async throws {
-        let yard = try await ClusterYard()
-        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]?.object ?? [:]
+        let cluster = try await MasterCluster()
+        let paths =
+            try await cluster.ask("GET", "/v1/openapi.json").document["paths"]?.object ?? [:]
         func readers(of header: Value) -> Set<String> {
             var found: Set<String> = []
             for (path, operations) in paths {
@@ -239,13 +252,13 @@ struct `Every route` {
         let only = readers(of: "Rota-Only-Tenant")
         #expect(only == ["get /v1/tokens", "get /v1/users", "delete /v1/tokens/{id}"])
         #expect(readers(of: "Rota-New-Tenant").isSuperset(of: ["post /v1/jobs", "post /v1/apply"]))
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is described, with all that it takes`() async throws {
-        let yard = try await ClusterYard()
-        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
-        for route in MasterAPI.routes(yard.master.context)
+        let cluster = try await MasterCluster()
+        let paths = try await cluster.ask("GET", "/v1/openapi.json").document["paths"]
+        for route in MasterAPI.routes(cluster.master.context)
         where route.pattern.hasPrefix("/v1") && route.access != .cluster {
             let operation = try #require(
                 paths?[route.pattern]?[route.method.lowercased()],
@@ -261,7 +274,7 @@ struct `Every route` {
                 #expect(schema != [:], "\(name) of \(route.pattern)")
             }
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     /// What a route needs before it looks for its object.

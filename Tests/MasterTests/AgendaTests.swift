@@ -65,7 +65,7 @@ import Vocabulary
 
     /// The hours of the day after tomorrow.
     private func hours(_ desk: Desk) -> (Int64) -> Instant {
-        let day = desk.yard.master.context.clock.now.unixSeconds / 86_400 + 2
+        let day = desk.cluster.master.context.clock.now.unixSeconds / 86_400 + 2
         return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
     }
 
@@ -92,7 +92,7 @@ import Vocabulary
                 #expect(try await desk.get("agenda?" + query)["items"] == [])
             }
             for query in ["to=\(hour(800))", "to=\(hour(-99))", "filter=state:odd"] {
-                #expect(try await desk.yard.ask("GET", "/v1/agenda?" + query).status == 400)
+                #expect(try await desk.cluster.ask("GET", "/v1/agenda?" + query).status == 400)
             }
         }
     }
@@ -107,7 +107,7 @@ import Vocabulary
                 await desk.done("job pause a b --reason \(reason) --from \(hour(start)) --for 2h")
             }
             func agenda(resuming body: Value? = nil) async throws -> Value {
-                if let body { _ = try await desk.yard.ask("POST", "/v1/jobs/a:resume", body) }
+                if let body { _ = try await desk.cluster.ask("POST", "/v1/jobs/a:resume", body) }
                 try await desk.catchUp()
                 return try await desk.get("agenda?from=\(hour(0))&to=\(hour(5))")
             }
@@ -115,7 +115,7 @@ import Vocabulary
             let whole = try await agenda()
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
-            let parts = desk.yard.master.context
+            let parts = desk.cluster.master.context
             let cut = SharedPauses(
                 of: try await parts.jobs(in: "default", within: .all),
                 at: parts.clock.now,

@@ -37,7 +37,7 @@ extension Desk {
         minutes: [Int] = [0],
         change: (inout Message) -> Void = { $0.state = .sent }
     ) async throws -> [Message] {
-        let parts = yard.master.context
+        let parts = cluster.master.context
         let caller = Caller(name: "li", tenant: "default", role: .admin)
         let run = RunID(try await runs(1, of: "a", ending: .failed)[0])
         var machine = AlertMachine([
@@ -55,7 +55,7 @@ extension Desk {
         for index in alerts.indices { change(&alerts[index]) }
         var writes = alerts.flatMap { MessageKeys.writes(adding: $0, keep: nil) }
         writes += machine.incidents.map { .put(MessageKeys.incidents + $0, JSON.bytes($1.value)) }
-        try await yard.store.post(writes)
+        try await cluster.store.post(writes)
         return alerts
     }
 }
@@ -72,7 +72,7 @@ extension Desk {
             try await desk.catchUp()
             for (part, status) in [("stats", 200), ("audience", 403)] {
                 #expect(
-                    try await desk.yard.ask("GET", "/v1/jobs/a/\(part)", token: String(token))
+                    try await desk.cluster.ask("GET", "/v1/jobs/a/\(part)", token: String(token))
                         .status == status
                 )
             }
@@ -109,7 +109,7 @@ extension Desk {
         try await Desk.withAlerts { desk in
             for job in ["a", "b"] { try await desk.runs(1, of: job, ending: .failed) }
             func simulate(_ body: Value) async throws -> Value {
-                try await desk.yard.ask("POST", "/v1/policies:simulate", body).document
+                try await desk.cluster.ask("POST", "/v1/policies:simulate", body).document
             }
             let draft: Value = ["when": "failed", "channel": "pager", "jobs": "b"]
             let added = try await simulate(["spec": draft])
@@ -129,7 +129,7 @@ extension Desk {
             let run = Value.string(try await desk.runs(1, of: "a", ending: .failed)[0])
             let spec: Value = ["title": "{{state}} {{job}} {{node}}"]
             func preview(_ body: Value, in tenant: String = "default") async throws -> Value {
-                try await desk.yard.ask("POST", "/v1/templates:preview?tenant=\(tenant)", body)
+                try await desk.cluster.ask("POST", "/v1/templates:preview?tenant=\(tenant)", body)
                     .document
             }
             #expect(try await preview(["spec": spec])["document"]?["title"] == "FAILED report web1")
@@ -219,12 +219,12 @@ extension Desk {
                 (sent[1], "alert-not-repeatable"), (waiting, "message-on-its-way"),
                 (hidden, "message-text-not-kept"),
             ] {
-                let answer = try await desk.yard.ask("POST", "/v1/messages/\(message.id):resend")
+                let answer = try await desk.cluster.ask("POST", "/v1/messages/\(message.id):resend")
                 #expect(answer.status == 409 && answer.document.text("code") == code)
             }
             try await desk.save("channel", "ops", ["type": "sendmail"], in: "shop")
             #expect(
-                try await desk.yard.ask("POST", "/v1/messages/\(sent[0].id):resend?tenant=shop")
+                try await desk.cluster.ask("POST", "/v1/messages/\(sent[0].id):resend?tenant=shop")
                     .status == 404
             )
         }

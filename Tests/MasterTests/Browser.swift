@@ -13,8 +13,8 @@ final class Browser {
     private let origin: String
     var headers: [String: String]
 
-    init(_ yard: ClusterYard) {
-        origin = "http://127.0.0.1:\(yard.master.port)"
+    init(_ cluster: MasterCluster) {
+        origin = "http://127.0.0.1:\(cluster.master.port)"
         headers = [
             "User-Agent": "Mozilla/5.0 (X11; Linux x86_64) Chrome/156.0.0.0 Safari/537.36",
             "Accept-Language": "en-US,en;q=0.9", "Origin": origin, "Sec-Fetch-Site": "same-origin",
@@ -24,12 +24,12 @@ final class Browser {
 
     /// Adds a user, who takes the invitation.
     convenience init(
-        _ yard: ClusterYard,
+        _ cluster: MasterCluster,
         as user: Value,
         in tenant: String = "default"
     ) async throws {
-        self.init(yard)
-        let link = try await yard.ask("POST", "/v1/users?tenant=\(tenant)", user).document.text(
+        self.init(cluster)
+        let link = try await cluster.ask("POST", "/v1/users?tenant=\(tenant)", user).document.text(
             "link"
         )
         _ = try await accept(link)

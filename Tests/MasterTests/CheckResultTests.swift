@@ -39,7 +39,7 @@ import Vocabulary
     @Test func `names an old member that has joined a list with secrets`() async throws {
         try await Desk.with { desk in
             func troubles(of member: Member) async -> [String] {
-                await MemberSnapshot(desk.yard.master.context).incidents(of: member).map(\.code)
+                await MemberSnapshot(desk.cluster.master.context).incidents(of: member).map(\.code)
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))
@@ -54,18 +54,18 @@ import Vocabulary
         try await TimerDesk.with { timers async throws in
             let old = node("b", release: "0.3.0")
             let key = ObjectKey(tenant: "default", kind: .job, name: "order")
-            let job = try #require(try await timers.yard.store.object(key)).uid
+            let job = try #require(try await timers.cluster.store.object(key)).uid
             for size in [65_536, 65_537] {
                 let plan = TimerPlan(
                     due: .epoch,
                     data: TimerData(payload: String(repeating: "x", count: size))
                 )
                 let timer = TimerRecord(TimerID(TimerKey("\(size)"), of: job), plan, at: .epoch)
-                _ = try await timers.yard.store.timers(
+                _ = try await timers.cluster.store.timers(
                     TimerOrder(.restore([timer]), of: job),
                     posting: []
                 )
-                let snapshot = await MemberSnapshot(timers.yard.master.context, members: [old])
+                let snapshot = await MemberSnapshot(timers.cluster.master.context, members: [old])
                 let codes = snapshot.incidents(of: old).map(\.code)
                 #expect(codes.contains("cannot-read-timers") == timer.isLarge)
             }

@@ -15,7 +15,7 @@ import Vocabulary
     {
         try await Desk.with { desk in
             for name in ["web/a", "db"] {
-                try await desk.yard.make(name, ["shell": "true", "labels": ["x", "team=x"]])
+                try await desk.cluster.make(name, ["shell": "true", "labels": ["x", "team=x"]])
             }
             for choice in [
                 "--filter name:", "--filter name:web/,", "--filter 'name: state:new'",
@@ -45,7 +45,7 @@ import Vocabulary
         try await Desk.with { desk in
             var runs: [String: String] = [:]
             for name in ["db", "42", "run/db", "start/db", "job/db"] {
-                try await desk.yard.make(name, ["shell": "true", "schedule": "@daily"])
+                try await desk.cluster.make(name, ["shell": "true", "schedule": "@daily"])
                 runs[name] = try await desk.runs(1, of: name, ending: nil)[0]
             }
             for (word, job) in [
@@ -60,7 +60,7 @@ import Vocabulary
 
     @Test func `is the newest run of a job for its app's token too`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("bill/j", ["shell": "true", "schedule": "@daily"])
+            try await desk.cluster.make("bill/j", ["shell": "true", "schedule": "@daily"])
             let run = try await desk.runs(1, of: "bill/j", ending: .failed)[0]
             let token = await desk.done("token add ci --role editor --app bill").output
             desk.state.withLock { $0.input = Array(token.utf8) }
@@ -92,8 +92,8 @@ import Vocabulary
 
     @Test func `is changed in whole, although its jobs follow one another`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("etl/z")
-            try await desk.yard.make("etl/a", ["shell": "true", "after": "etl/z"])
+            try await desk.cluster.make("etl/z")
+            try await desk.cluster.make("etl/a", ["shell": "true", "after": "etl/z"])
             await desk.done("job set 'etl/*' after= owner=ada")
             let changed = await desk.done("job list --filter owner:ada -o name")
             #expect(changed.output == "job/etl/a\njob/etl/z\n")
@@ -102,8 +102,11 @@ import Vocabulary
 
     @Test func `is named as far as it was started, if the rest is refused`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("a", ["shell": "true", "parameters": ["x": ["default": "1"]]])
-            try await desk.yard.make("b")
+            try await desk.cluster.make(
+                "a",
+                ["shell": "true", "parameters": ["x": ["default": "1"]]]
+            )
+            try await desk.cluster.make("b")
             let outcome = await desk.rota("job run a b -p x=2 --wait")
             #expect(outcome.code == .failed && outcome.output.contains("job/a will run"))
             #expect(await waiting("--since 1h", desk) == ["a"])
@@ -115,7 +118,7 @@ import Vocabulary
     @Test(arguments: ["pool add db limit=1", "secret add db"])
     func `is not what somebody else has just added`(line: String) async throws {
         try await Desk.with { desk in
-            let other = try await Desk(at: desk.yard)
+            let other = try await Desk(at: desk.cluster)
             other.state.withLock { $0.input = [97] }
             desk.state.withLock { state in
                 state.input = [98]

@@ -10,7 +10,7 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `Answers about the cluster` {
     /// Programs rely on a field's being there, null or not, and on its type.
     @Test func `have their fields`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         var text = ""
         let requests = [
             "GET /version", "GET /v1/cluster", "GET /v1/attention", "GET /v1/cluster/members",
@@ -24,7 +24,7 @@ import Vocabulary
             var answer = Value.null
             // A master that is held up says that it is still reading, or has not heard a member.
             try await requireEventually {
-                (status, answer) = try await yard.ask(words[0], words[1])
+                (status, answer) = try await cluster.ask(words[0], words[1])
                 let items = answer.items("attention") + answer.items("items")
                 return words[0] != "GET"
                     || !items.contains {
@@ -35,19 +35,19 @@ import Vocabulary
             text += "\(request): \(status)\n" + answer.outline().map { "    \($0)\n" }.joined()
         }
         try expectGolden(text, named: "cluster-answers.txt")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `in the feed are what its description says`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        #expect(try await yard.ask("POST", "/v1/jobs/a:pause", ["reason": "sums"]).status == 200)
-        let events = try await yard.watch("/v1/events")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        #expect(try await cluster.ask("POST", "/v1/jobs/a:pause", ["reason": "sums"]).status == 200)
+        let events = try await cluster.watch("/v1/events")
         for event in events { #expect(try EventView(checking: event).value == event) }
         let job = try #require(events.compactMap { EventView(lenient: $0).object }.last)
         let view = try ChangedObjectView(checking: job)
         #expect(view.value == job && view.spec != nil && view.pause != nil)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test(
@@ -65,18 +65,20 @@ import Vocabulary
         ] as [(String, Value, String)]
     )
     func `refuse what would be misread`(path: String, body: Value, pointer: String) async throws {
-        let yard = try await ClusterYard()
-        let refused = try await yard.ask("POST", path, body)
+        let cluster = try await MasterCluster()
+        let refused = try await cluster.ask("POST", path, body)
         #expect(refused.status == 422)
         #expect(refused.document.items("errors").map { $0.text("pointer") } == [pointer])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `look at the size of a stranger's request before they read it`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let noise = String(repeating: "x", count: 5_000)
-        #expect(try await yard.ask("POST", "/v1/cluster/members:join", text: noise).status == 413)
-        try await yard.end()
+        #expect(
+            try await cluster.ask("POST", "/v1/cluster/members:join", text: noise).status == 413
+        )
+        try await cluster.end()
     }
 }
 

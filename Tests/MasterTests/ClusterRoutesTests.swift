@@ -18,10 +18,10 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `Members as a master tells of them` {
     @Test func `are well, or it says what is wrong with each`() async throws {
-        let yard = try await ClusterYard()
-        let (sound, ill) = (try await yard.open("n1"), try await yard.open("n2"))
+        let cluster = try await MasterCluster()
+        let (sound, ill) = (try await cluster.open("n1"), try await cluster.open("n2"))
         for member in [sound, ill] { await member.join() }
-        try await requireEventually { try await yard.snapshot(of: "n2")?["is_current"] == true }
+        try await requireEventually { try await cluster.snapshot(of: "n2")?["is_current"] == true }
         // Its disk has failed: it will never have what the list gets from now on.
         await ill.replica.close()
         await ill.gossip.setFlags([.draining, .stale])
@@ -33,20 +33,20 @@ struct `Members as a master tells of them` {
                 uid: UID("pool-\(number)"),
                 change: .put(body: Array("{}".utf8), policy: nil)
             )
-            _ = try await yard.store.commit([edit], id: RequestID("\(number)"), author: "li")
+            _ = try await cluster.store.commit([edit], id: RequestID("\(number)"), author: "li")
         }
         try await requireEventually {
-            let troubles = try await yard.snapshot(of: "n2")?["troubles"]?.array ?? []
-            let current = try await yard.snapshot(of: "n1")?["is_current"] == true
+            let troubles = try await cluster.snapshot(of: "n2")?["troubles"]?.array ?? []
+            let current = try await cluster.snapshot(of: "n1")?["is_current"] == true
             return troubles.count == 3 && current
         }
-        let head = try await yard.store.pulse().head.revision
-        let (_, cluster) = try await yard.ask("GET", "/v1/cluster/members")
-        #expect(cluster["seen_by"] == "m1")
-        #expect(cluster["troubles"] == 3)
-        #expect(cluster["revision"] == .string(head.description))
-        #expect(cluster["use"] == 1)
-        let items = cluster["items"]?.array ?? []
+        let head = try await cluster.store.pulse().head.revision
+        let (_, summary) = try await cluster.ask("GET", "/v1/cluster/members")
+        #expect(summary["seen_by"] == "m1")
+        #expect(summary["troubles"] == 3)
+        #expect(summary["revision"] == .string(head.description))
+        #expect(summary["use"] == 1)
+        let items = summary["items"]?.array ?? []
         #expect(items.compactMap { $0["name"]?.string } == ["m1", "n1", "n2"])
         #expect(items.map { $0["troubles"]?.array?.count } == [0, 0, 3])
         #expect(items.allSatisfy { $0["state"] == "alive" })
@@ -59,9 +59,9 @@ struct `Members as a master tells of them` {
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
-        let snapshot = await MemberSnapshot(yard.master.context)
+        let snapshot = await MemberSnapshot(cluster.master.context)
         var unheard = try #require(
-            yard.master.context.gossip.members.first { $0.name.text == "n1" }
+            cluster.master.context.gossip.members.first { $0.name.text == "n1" }
         )
         unheard.position = .start
         unheard.isKnownIndirectly = true
@@ -70,10 +70,10 @@ struct `Members as a master tells of them` {
         #expect(findings.contains(.ok(.replica, "it has not reported its job list revision yet")))
         // Who said goodbye is no trouble.
         await ill.gossip.leave()
-        try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "left" }
-        #expect(try await yard.ask("GET", "/v1/cluster/members").document["troubles"] == 0)
+        try await requireEventually { try await cluster.snapshot(of: "n2")?["state"] == "left" }
+        #expect(try await cluster.ask("GET", "/v1/cluster/members").document["troubles"] == 0)
         await sound.gossip.leave()
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test(arguments: [
@@ -85,18 +85,18 @@ struct `Members as a master tells of them` {
     }
 
     @Test func `are forgotten by a new key only when they are gone`() async throws {
-        let yard = try await ClusterYard()
-        let thief = try await yard.open("n1")
+        let cluster = try await MasterCluster()
+        let thief = try await cluster.open("n1")
         await thief.keys.sync()
         await thief.join()
-        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
+        try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "alive" }
         func recipients() async throws -> [String] {
-            guard let record = try await yard.store.object(EncryptedRing.key) else { return [] }
+            guard let record = try await cluster.store.object(EncryptedRing.key) else { return [] }
             return try EncryptedRing(body: record.body).recipients.keys.map(\.text).sorted()
         }
         func add(_ forget: [Value]) async throws -> (status: Int, document: Value) {
             let body: Value = forget.isEmpty ? [:] : ["forget": .array(forget)]
-            return try await yard.ask("POST", "/v1/cluster/keys", body)
+            return try await cluster.ask("POST", "/v1/cluster/keys", body)
         }
         #expect(try await add([]).status == 201)
         #expect(try await recipients() == ["m1", "n1"])
@@ -111,17 +111,17 @@ struct `Members as a master tells of them` {
         #expect(try await recipients() == ["m1", "n1"])
 
         await thief.gossip.leave()
-        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "left" }
+        try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "left" }
         let second = try await add(["n1", "never-heard-of"])
         // Key 2 waits and n1 was given it: it is not the one to go on with.
         #expect(second.status == 201)
         #expect(second.document["id"] == 3)
         #expect(try await recipients() == ["m1"])
-        let gone = try await yard.store.object(MemberDocument.key(of: NodeName("n1")))
+        let gone = try await cluster.store.object(MemberDocument.key(of: NodeName("n1")))
         #expect(gone?.isDeleted == true)
         let third = try await add(["n1"])
         #expect(third.status == 200)
         #expect(third.document["id"] == 3)
-        try await yard.end()
+        try await cluster.end()
     }
 }

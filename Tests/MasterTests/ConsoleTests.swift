@@ -30,9 +30,9 @@ import Vocabulary
     }
 
     @Test func `its page needs a session, and takes a proxy's path as text`() async throws {
-        let yard = try await ClusterYard()
-        #expect(try await Browser(yard).send("GET", "/").header("location") == "/sign-in")
-        let browser = try await Browser(yard, as: ["name": "ada", "role": "reader"])
+        let cluster = try await MasterCluster()
+        #expect(try await Browser(cluster).send("GET", "/").header("location") == "/sign-in")
+        let browser = try await Browser(cluster, as: ["name": "ada", "role": "reader"])
         browser.headers["X-Forwarded-Prefix"] = "//ops\"><"
         let page = try await browser.send("GET", "/")
         #expect(page.text.contains("src=\"/ops%22%3E%3C/console/"))
@@ -41,43 +41,45 @@ import Vocabulary
             let file = try await browser.send("GET", "/console/\(version)/views/main.js")
             #expect(file.header("cache-control")?.contains("immutable") == isKept)
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `the load counts each start in its part, and none in a pause`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for (name, schedule) in ["a": "*/10 * * * *", "b": "15 0 * * 1-5", "c": "* * * * *"] {
-            try await yard.make(name, ["shell": "true", "schedule": .string(schedule)])
+            try await cluster.make(name, ["shell": "true", "schedule": .string(schedule)])
         }
-        _ = try await yard.ask("POST", "/v1/jobs/c:pause")
+        _ = try await cluster.ask("POST", "/v1/jobs/c:pause")
         #expect(
-            try await yard.ask("GET", "/v1/load?from=2100-01-01T00:00:00Z&n=4").document.each(
+            try await cluster.ask("GET", "/v1/load?from=2100-01-01T00:00:00Z&n=4").document.each(
                 "starts"
             ) == [2, 2, 2, 1]
         )
         for (language, words) in ["en": "at 00:15 on Monday to Friday", "zh": "周一至周五 00:15"] {
             #expect(
-                try await yard.ask("GET", "/v1/jobs?language=\(language)").document.each("status")[
+                try await cluster.ask("GET", "/v1/jobs?language=\(language)").document.each(
+                    "status"
+                )[
                     1
                 ].text("words") == words
             )
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `only the cluster's admin has holidays fetched from its own network`() async throws {
-        let yard = try await ClusterYard()
-        let body: Value = ["url": .string("http://127.0.0.1:\(yard.master.port)/v1/jobs")]
+        let cluster = try await MasterCluster()
+        let body: Value = ["url": .string("http://127.0.0.1:\(cluster.master.port)/v1/jobs")]
         for (tenant, isFetched) in ["*": true, "acme": false] {
-            let answer = try await yard.ask(
+            let answer = try await cluster.ask(
                 "POST",
                 "/v1/calendars:read",
                 body,
-                token: yard.token(tenant: tenant, role: .admin)
+                token: cluster.token(tenant: tenant, role: .admin)
             )
             #expect(answer.status == 422)
             #expect(answer.document.text("detail").contains("HTTP 401") == isFetched)
         }
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -8,9 +8,9 @@ import Testing
 
 @Suite(.tags(.integration)) struct `The console's types` {
     @Test func `are what the tables of the API's answers say`() async throws {
-        let yard = try await ClusterYard()
-        let endpoints = MasterAPI.routes(yard.master.context).compactMap(\.endpoint)
-        try await yard.end()
+        let cluster = try await MasterCluster()
+        let endpoints = MasterAPI.routes(cluster.master.context).compactMap(\.endpoint)
+        try await cluster.end()
         var types = TypeScript()
         let payloads = endpoints.flatMap { [$0.responseType] + $0.lineTypes } + [ProblemView.self]
         for payload in payloads { types.add(payload) }

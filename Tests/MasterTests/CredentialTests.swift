@@ -21,18 +21,18 @@ struct `Credentials in edits` {
     private func apply(
         _ kind: String,
         _ spec: Value,
-        in yard: ClusterYard
+        in cluster: MasterCluster
     ) async throws -> HTTPClientResponse {
         let manifest: Value = ["kind": .string(kind), "name": "a", "spec": spec]
-        return try await yard.send("POST", "/v1/apply", ["items": [manifest]])
+        return try await cluster.send("POST", "/v1/apply", ["items": [manifest]])
     }
 
     @Test func `are not written out in a job's header, whichever way it comes`() async throws {
-        let yard = try await ClusterYard(compat: [.dkron])
+        let cluster = try await MasterCluster(compat: [.dkron])
         for header in ["Authorization", "authorization", "Proxy-Authorization"] {
             let spec = request(header, "Bearer hunter2")
-            let added = try await yard.send("POST", "/v1/jobs", ["name": "a", "spec": spec])
-            for answer in [added, try await apply("job", spec, in: yard)] {
+            let added = try await cluster.send("POST", "/v1/jobs", ["name": "a", "spec": spec])
+            for answer in [added, try await apply("job", spec, in: cluster)] {
                 #expect(answer.status == 422 && answer.text.contains("{{secret.NAME}}"))
                 #expect(!answer.text.contains("hunter2"))
             }
@@ -44,16 +44,16 @@ struct `Credentials in edits` {
                 "headers": #"["Authorization: Bearer hunter2"]"#,
             ],
         ]
-        let answer = try await yard.send("POST", "/compat/dkron/v1/jobs", foreign)
+        let answer = try await cluster.send("POST", "/compat/dkron/v1/jobs", foreign)
         #expect(answer.status == 400 && answer.text.contains("{{secret.NAME}}"))
-        #expect(try await yard.names() == [])
-        try await yard.make("b", request("Authorization", "Token {{secret.KEY}}"))
-        try await yard.make("c", request("X-Source", "rota"))
-        try await yard.end()
+        #expect(try await cluster.names() == [])
+        try await cluster.make("b", request("Authorization", "Token {{secret.KEY}}"))
+        try await cluster.make("c", request("X-Source", "rota"))
+        try await cluster.end()
     }
 
     @Test func `stay in a job that an older release has stored`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let spec = request("Authorization", "Bearer hunter2")
         let body = JSON.bytes(["spec": spec])
         let edit = ObjectEdit(
@@ -62,39 +62,39 @@ struct `Credentials in edits` {
             uid: UID("a"),
             change: .put(body: body, policy: ClaimPolicy(try JobDocument.decodeBody(body)))
         )
-        _ = try await yard.store.commit([edit], id: RequestID("a"), author: "li")
-        #expect(try await apply("job", spec.with(["owner": "ada"]), in: yard).status == 200)
-        #expect(try await yard.send("POST", "/v1/jobs/a:pause").status == 200)
+        _ = try await cluster.store.commit([edit], id: RequestID("a"), author: "li")
+        #expect(try await apply("job", spec.with(["owner": "ada"]), in: cluster).status == 200)
+        #expect(try await cluster.send("POST", "/v1/jobs/a:pause").status == 200)
         let changed = request("Authorization", "Bearer hunter3")
-        #expect(try await apply("job", changed, in: yard).status == 422)
-        try await yard.end()
+        #expect(try await apply("job", changed, in: cluster).status == 422)
+        try await cluster.end()
     }
 
     @Test func `may be two in a channel, which has a secret for one`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         func status(_ headers: Value) async throws -> Int {
             let spec: Value = [
                 "type": "http", "url": "https://chat.example.org/", "secret": "hunter2",
                 "headers": headers,
             ]
-            return try await apply("channel", spec, in: yard).status
+            return try await apply("channel", spec, in: cluster).status
         }
         let both: Value = [
             "Authorization": "Bearer {{secret}}", "Proxy-Authorization": "Basic eDp5",
         ]
         #expect(try await status(both) == 200)
         #expect(try await status(["Authorization": "Bearer hunter2"]) == 422)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `stay sealed in a channel only while they travel as safely`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let mail: Value = [
             "type": "mail", "url": "smtp://mail.example.org", "from": "rota@example.org",
             "user": "rota", "secret": "sealed:hidden",
         ]
         func status(_ change: [String: Value]) async throws -> Int {
-            try await apply("channel", mail.with(change), in: yard).status
+            try await apply("channel", mail.with(change), in: cluster).status
         }
         #expect(try await status(["secret": "hunter2"]) == 200)
         #expect(try await status(["starttls": false]) == 422)
@@ -104,6 +104,6 @@ struct `Credentials in edits` {
         #expect(try await status(["starttls": false, "secret": "hunter2"]) == 200)
         #expect(try await status(["starttls": false, "rate": 6]) == 200)
         #expect(try await status([:]) == 200)
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -20,7 +20,7 @@ extension Desk {
     /// Does `work` where there is something of every noun, and the job `hello` has failed once.
     static func furnished(_ work: (Desk) async throws -> Void) async throws {
         try await with { desk in
-            let node = try await desk.yard.open("north")
+            let node = try await desk.cluster.open("north")
             await node.join()
             await #expect(throws: Never.self) {
                 try await desk.furnish()
@@ -33,7 +33,7 @@ extension Desk {
     /// Has `count` further runs of `job` claimed, and answers their ids, the oldest first.
     @discardableResult
     func runs(_ count: Int, of job: String, ending state: RunState?) async throws -> [String] {
-        let runs = try await TestRuns(yard)
+        let runs = try await TestRuns(cluster)
         let grants = try await runs.start(done("job show \(job) -o json").document, count)
         if let state { try await runs.finish(grants, as: state) }
         return grants.map(\.run.text)
@@ -45,7 +45,7 @@ extension Desk {
         let incident = Incident(.init(kind, job, in: "default"), since: since, reason: "exit 9")
         let told: Value = ["channel": "ops", "to": "ada", "policy": "ops", "at": .of(since)]
         let bytes = JSON.bytes(incident.value.with(["told": [told]]))
-        try await Ledger(yard.store).post([.put(MessageKeys.incidents + incident.id, bytes)])
+        try await Ledger(cluster.store).post([.put(MessageKeys.incidents + incident.id, bytes)])
         return incident.id
     }
 
@@ -60,19 +60,19 @@ extension Desk {
             await done(String(line.trimmingPrefix("rota ").prefix { $0 != "<" }))
         }
         try await runs(1, of: "hello", ending: .failed)
-        try await incident(.failed, of: "hello", since: yard.master.context.clock.now)
+        try await incident(.failed, of: "hello", since: cluster.master.context.clock.now)
         let admin = Caller(name: "li", tenant: "default", role: .admin)
-        try await yard.master.context.operations.apps.setDrained(true, host: "web3", as: admin)
+        try await cluster.master.context.operations.apps.setDrained(true, host: "web3", as: admin)
         for line in [
             "job add yearly --schedule @yearly --shell true",
             "job backfill yearly --from 2020-01-01 --to 2020-06-01 --yes",
             "window add yearly --from 48h --for 1h",
             "message send ops Hello", "silence add 'etl/*'", "tenant set shop",
             "user add grace --role reader", "token add pipeline",
-            "context add acme --url http://127.0.0.1:\(yard.master.port)",
+            "context add acme --url http://127.0.0.1:\(cluster.master.port)",
         ] {
             await done(line)
         }
-        try await requireEventually { try await self.yard.snapshot(of: "north") != nil }
+        try await requireEventually { try await self.cluster.snapshot(of: "north") != nil }
     }
 }

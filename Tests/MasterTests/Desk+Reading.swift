@@ -9,7 +9,7 @@ import Vocabulary
 extension Desk {
     /// The answer to a GET below `/v1/`, which has to succeed.
     func get(_ path: String, at place: SourceLocation = #_sourceLocation) async throws -> Value {
-        let answer = try await yard.ask("GET", "/v1/" + path)
+        let answer = try await cluster.ask("GET", "/v1/" + path)
         try #require(answer.status == 200, "\(path): \(answer.document)", sourceLocation: place)
         return answer.document
     }
@@ -22,13 +22,13 @@ extension Desk {
         in tenant: String = "default"
     ) async throws {
         let item: Value = ["kind": .string(kind), "name": .string(name), "spec": spec]
-        let answer = try await yard.ask("POST", "/v1/apply?tenant=\(tenant)", ["items": [item]])
+        let answer = try await cluster.ask("POST", "/v1/apply?tenant=\(tenant)", ["items": [item]])
         try #require(answer.status == 200, "\(answer.document)")
         try await catchUp()
     }
 
     /// Filters go by the master's copy, which follows the store.
-    func catchUp() async throws { try await yard.master.context.editor.catchUp() }
+    func catchUp() async throws { try await cluster.master.context.editor.catchUp() }
 }
 
 extension Value {

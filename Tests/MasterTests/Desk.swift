@@ -1,4 +1,4 @@
-// The command line in this process, before the master of a yard.
+// The command line in this process, before the master of a cluster.
 
 import Documents
 import Platform
@@ -34,25 +34,26 @@ final class Desk: Sendable {
         var interruption: (@Sendable () async -> Void)?
     }
 
-    let yard: ClusterYard
+    let cluster: MasterCluster
     let state = Mutex(State())
     private let environment: [String: String]
     private let http = HTTPTransport()
 
-    init(at yard: ClusterYard, zone: String = "UTC") async throws {
-        self.yard = yard
+    init(at cluster: MasterCluster, zone: String = "UTC") async throws {
+        self.cluster = cluster
         environment = [
-            "HOME": yard.folder, "TZ": zone, "ROTA_URL": "http://127.0.0.1:\(yard.master.port)",
-            "ROTA_TOKEN": try await yard.token(tenant: "*", role: .admin),
+            "HOME": cluster.folder, "TZ": zone,
+            "ROTA_URL": "http://127.0.0.1:\(cluster.master.port)",
+            "ROTA_TOKEN": try await cluster.token(tenant: "*", role: .admin),
         ]
     }
 
     /// Does `work` at a desk before a new master.
     static func with(_ store: YardStore = .sqlite, _ work: (Desk) async throws -> Void) async throws
     {
-        let yard = try await ClusterYard(storeURL: store.freshURL())
-        await #expect(throws: Never.self) { try await work(try await Desk(at: yard)) }
-        try await yard.end()
+        let cluster = try await MasterCluster(storeURL: store.freshURL())
+        await #expect(throws: Never.self) { try await work(try await Desk(at: cluster)) }
+        try await cluster.end()
     }
 
     /// Runs `line`, whose words are divided by blanks outside of single quotes.

@@ -18,57 +18,62 @@ struct `Edits through a master` {
     }
 
     @Test func `that name no version build on what others did, and undo none of it`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let any = ["If-Match": "*"]
-        try await yard.make("a")
+        try await cluster.make("a")
         let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
             for number in 1...6 {
                 let body = job("echo \(number)")
                 group.addTask {
-                    try await yard.ask("PUT", "/v1/jobs/a", body, headers: any).status
+                    try await cluster.ask("PUT", "/v1/jobs/a", body, headers: any).status
                 }
             }
-            group.addTask { try await yard.ask("POST", "/v1/jobs/a:pause", [:]).status }
+            group.addTask { try await cluster.ask("POST", "/v1/jobs/a:pause", [:]).status }
             return try await group.reduce(into: []) { $0.append($1) }
         }
         #expect(statuses == Array(repeating: 200, count: 7))
-        let after = try await yard.ask("GET", "/v1/jobs/a")
+        let after = try await cluster.ask("GET", "/v1/jobs/a")
         #expect(after.document["status"]?["paused"]?.object != nil, "the pause was undone")
         #expect(after.document["version"] == 8)
         // Whoever names a version is told.
-        let late = try await yard.ask("PUT", "/v1/jobs/a", job("x"), headers: ["If-Match": "\"2\""])
+        let late = try await cluster.ask(
+            "PUT",
+            "/v1/jobs/a",
+            job("x"),
+            headers: ["If-Match": "\"2\""]
+        )
         #expect(late.status == 412)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `are made once under one key, and another body is refused`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let headers = ["If-Match": "*", "Idempotency-Key": "k1"]
-        try await yard.make("a")
-        let first = try await yard.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
+        try await cluster.make("a")
+        let first = try await cluster.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
         #expect(first.status == 200)
-        let again = try await yard.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
+        let again = try await cluster.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
         #expect(again.document["version"] == first.document["version"])
-        let other = try await yard.ask("PUT", "/v1/jobs/a", job("echo 2"), headers: headers)
+        let other = try await cluster.ask("PUT", "/v1/jobs/a", job("echo 2"), headers: headers)
         #expect(other.status == 422)
-        #expect(command(try await yard.ask("GET", "/v1/jobs/a")) == "echo 1")
+        #expect(command(try await cluster.ask("GET", "/v1/jobs/a")) == "echo 1")
         let empty = ["If-Match": "*", "Idempotency-Key": ""]
         #expect(
-            try await yard.ask("PUT", "/v1/jobs/a", job("echo 3"), headers: empty).status == 400
+            try await cluster.ask("PUT", "/v1/jobs/a", job("echo 3"), headers: empty).status == 400
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `that name no job delete none`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let refused = try await yard.ask("POST", "/v1/apply?prune=1", ["items": []])
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let refused = try await cluster.ask("POST", "/v1/apply?prune=1", ["items": []])
         #expect(refused.status == 422)
-        #expect(try await yard.names() == ["a"])
+        #expect(try await cluster.names() == ["a"])
         let others: Value = ["items": [["name": "b", "spec": job("true")["spec"] ?? .null]]]
-        #expect(try await yard.ask("POST", "/v1/apply?prune=1", others).status == 200)
-        #expect(try await yard.names() == ["b"])
-        try await yard.end()
+        #expect(try await cluster.ask("POST", "/v1/apply?prune=1", others).status == 200)
+        #expect(try await cluster.names() == ["b"])
+        try await cluster.end()
     }
 
     @Test(
@@ -92,83 +97,85 @@ struct `Edits through a master` {
         body: Value,
         pointer: String
     ) async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let refused = try await yard.ask("POST", path, body)
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let refused = try await cluster.ask("POST", path, body)
         #expect(refused.status == 422, "\(refused.document)")
         let pointers = refused.document["errors"]?.array?.compactMap { $0["pointer"]?.string }
         #expect(pointers == [pointer])
-        #expect(try await yard.names() == ["a"])
-        #expect(try await yard.ask("GET", "/v1/cluster/keys").document["items"]?.array?.count == 1)
-        try await yard.end()
+        #expect(try await cluster.names() == ["a"])
+        #expect(
+            try await cluster.ask("GET", "/v1/cluster/keys").document["items"]?.array?.count == 1
+        )
+        try await cluster.end()
     }
 
     @Test func `of what all tenants share want somebody of all tenants`() async throws {
-        let yard = try await ClusterYard()
-        let node = try await yard.open("n1")
+        let cluster = try await MasterCluster()
+        let node = try await cluster.open("n1")
         await node.join()
-        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
-        let acme = try await yard.token(tenant: "acme", role: .operator)
-        let all = try await yard.token(tenant: "*", role: .operator)
+        try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "alive" }
+        let acme = try await cluster.token(tenant: "acme", role: .operator)
+        let all = try await cluster.token(tenant: "*", role: .operator)
         let path = "/v1/nodes/n1:drain"
-        #expect(try await yard.ask("POST", path, token: acme).status == 403)
-        #expect(try await yard.ask("POST", path, token: all).status == 200)
-        #expect(try await yard.ask("POST", "/v1/nodes/n1:undrain", token: acme).status == 403)
+        #expect(try await cluster.ask("POST", path, token: acme).status == 403)
+        #expect(try await cluster.ask("POST", path, token: all).status == 200)
+        #expect(try await cluster.ask("POST", "/v1/nodes/n1:undrain", token: acme).status == 403)
         await node.gossip.leave()
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of a node name what is there, and commands that there are`() async throws {
-        let yard = try await ClusterYard()
-        let node = try await yard.open("n2")
+        let cluster = try await MasterCluster()
+        let node = try await cluster.open("n2")
         await node.join()
-        try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "alive" }
+        try await requireEventually { try await cluster.snapshot(of: "n2")?["state"] == "alive" }
         let (path, old) = ("/v1/nodes/n2:drain", ["If-Match": "\"99\""])
         func refusal(_ headers: [String: String]) async throws -> (status: Int, hint: String?) {
-            let answer = try await yard.ask("POST", path, headers: headers)
+            let answer = try await cluster.ask("POST", path, headers: headers)
             return (answer.status, answer.document["hint"]?.string)
         }
         // Nobody has ever drained it, so that it has no version yet.
         #expect(try await refusal(old) == (412, "rota node list, then repeat your change"))
-        #expect(try await yard.ask("POST", path).status == 200)
+        #expect(try await cluster.ask("POST", path).status == 200)
         #expect(try await refusal(old) == (412, "rota node list, then repeat your change"))
         #expect(try await refusal(["If-None-Match": "*"]) == (409, "rota node list"))
         await node.gossip.leave()
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `name a number as it was written, and keep it so where it is text`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         func body(_ value: String) -> String {
             #"{"name":"a","spec":{"shell":{"command":"x","environment":{"A":\#(value)}}}}"#
         }
         for value in ["12e4", "2.0", "1.50"] {
-            let refused = try await yard.ask("POST", "/v1/jobs", text: body(value))
+            let refused = try await cluster.ask("POST", "/v1/jobs", text: body(value))
             #expect(refused.status == 422)
             let sentence = "this is \(value); write a string, quoted if necessary"
             #expect(refused.document["detail"] == .string(sentence))
             #expect(refused.document["errors"]?.array?.first?["detail"] == .string(sentence))
             let items = "{\"items\":[\(body(value))]}"
-            let applied = try await yard.ask("POST", "/v1/apply", text: items)
+            let applied = try await cluster.ask("POST", "/v1/apply", text: items)
             #expect(applied.document["errors"]?.array?.first?["detail"] == .string(sentence))
         }
-        let made = try await yard.ask("POST", "/v1/jobs", text: body("-0"))
+        let made = try await cluster.ask("POST", "/v1/jobs", text: body("-0"))
         #expect(made.status == 201)
         #expect(made.document["spec"]?["shell"]?["environment"]?["A"] == "-0")
-        let same = try await yard.ask("POST", "/v1/apply", text: "{\"items\":[\(body("-0"))]}")
+        let same = try await cluster.ask("POST", "/v1/apply", text: "{\"items\":[\(body("-0"))]}")
         #expect(same.status == 200)
-        let kept = try await yard.ask("GET", "/v1/jobs/a")
+        let kept = try await cluster.ask("GET", "/v1/jobs/a")
         #expect(kept.document["spec"]?["shell"]?["environment"]?["A"] == "-0")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `are asked when they are due, from any time to any other`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
         let path = "/v1/jobs/a/next?from=2030-01-01T03:00:00Z&to=2030-01-03T03:00:00Z&n=10"
-        let items = try await yard.ask("GET", path).document["items"]?.array ?? []
+        let items = try await cluster.ask("GET", path).document["items"]?.array ?? []
         let expected = (1...3).map { Value.string("2030-01-0\($0)T03:00:00Z") }
         #expect(items == expected)
-        try await yard.end()
+        try await cluster.end()
     }
 }

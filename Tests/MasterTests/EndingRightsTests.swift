@@ -9,121 +9,125 @@ import Vocabulary
 @Suite(.tags(.integration))
 struct `Rights at a master` {
     private func token(
-        _ yard: ClusterYard,
+        _ cluster: MasterCluster,
         _ options: Value,
         by maker: String? = nil
     ) async throws -> Value {
-        try await yard.ask("POST", "/v1/tokens", options, token: maker).document
+        try await cluster.ask("POST", "/v1/tokens", options, token: maker).document
     }
 
     @Test func `are listed and taken back within a tenant that is named`() async throws {
-        let yard = try await ClusterYard()
-        _ = try await token(yard, ["name": "of-bank", "tenant": "bank"])
-        let id = try await token(yard, ["name": "of-shop", "tenant": "shop"]).text("id")
+        let cluster = try await MasterCluster()
+        _ = try await token(cluster, ["name": "of-bank", "tenant": "bank"])
+        let id = try await token(cluster, ["name": "of-shop", "tenant": "shop"]).text("id")
         for tenant in ["bank", "shop"] {
             let user: Value = ["name": .string("of-\(tenant)")]
-            _ = try await yard.ask("POST", "/v1/users?tenant=\(tenant)", user)
+            _ = try await cluster.ask("POST", "/v1/users?tenant=\(tenant)", user)
         }
         let only = ["Rota-Only-Tenant": "1"]
         for path in ["/v1/tokens?tenant=bank", "/v1/users?tenant=bank"] {
-            let named = try await yard.ask("GET", path, headers: only).document
+            let named = try await cluster.ask("GET", path, headers: only).document
             #expect(named.items("items").map { $0.text("name") } == ["of-bank"])
-            let implied = try await yard.ask("GET", path)
+            let implied = try await cluster.ask("GET", path)
             #expect(implied.document.items("items").contains { $0.text("name") == "of-shop" })
         }
         for (tenant, status) in [("bank", 404), ("shop", 200)] {
             let path = "/v1/tokens/\(id)?tenant=\(tenant)"
-            #expect(try await yard.ask("DELETE", path, headers: only).status == status)
+            #expect(try await cluster.ask("DELETE", path, headers: only).status == status)
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `silence and drain nothing in a tenant that is not there`() async throws {
-        let yard = try await ClusterYard()
-        let silence = try await yard.ask("POST", "/v1/silences?tenant=bnk", ["subject": "*"])
-        let drain = try await yard.ask("POST", "/v1/workers/web1:drain?tenant=bnk")
+        let cluster = try await MasterCluster()
+        let silence = try await cluster.ask("POST", "/v1/silences?tenant=bnk", ["subject": "*"])
+        let drain = try await cluster.ask("POST", "/v1/workers/web1:drain?tenant=bnk")
         #expect([silence.status, drain.status] == [404, 404])
         #expect(silence.document.text("detail") == "There is no tenant bnk here.")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `are not taken back by a token's name, which is told its id`() async throws {
-        let yard = try await ClusterYard()
-        let id = try await token(yard, ["name": "tmp"]).text("id")
-        let answer = try await yard.ask("DELETE", "/v1/tokens/tmp")
+        let cluster = try await MasterCluster()
+        let id = try await token(cluster, ["name": "tmp"]).text("id")
+        let answer = try await cluster.ask("DELETE", "/v1/tokens/tmp")
         #expect(answer.status == 404)
         #expect(answer.document.text("hint").hasSuffix("rota token rm \(id)"))
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
-        let yard = try await ClusterYard()
-        let admin = try await yard.token(tenant: "shop", role: .admin)
-        _ = try await yard.ask("POST", "/v1/users?tenant=shop", ["name": "ada"])
+        let cluster = try await MasterCluster()
+        let admin = try await cluster.token(tenant: "shop", role: .admin)
+        _ = try await cluster.ask("POST", "/v1/users?tenant=shop", ["name": "ada"])
         func code(_ answer: Value) -> Value {
             .string(String(answer.text("link").drop { $0 != "=" }.dropFirst()))
         }
         func link() async throws -> Value {
-            code(try await yard.ask("POST", "/v1/users/ada:link", token: admin).document)
+            code(try await cluster.ask("POST", "/v1/users/ada:link", token: admin).document)
         }
-        let browser = Browser(yard)
+        let browser = Browser(cluster)
         #expect(try await browser.send("POST", "/v1/sessions", ["code": link()]).status == 201)
         let kept = try await link()
-        let user = try await yard.ask("PATCH", "/v1/users/ada", ["cluster_role": "admin"]).document
+        let user = try await cluster.ask("PATCH", "/v1/users/ada", ["cluster_role": "admin"])
+            .document
         #expect(user["ended"] == ["link", "sessions"])
         #expect(try await browser.send("GET", "/v1/whoami").status == 401)
-        #expect(try await Browser(yard).send("POST", "/v1/sessions", ["code": kept]).status == 401)
-        let own = try await Browser(yard).send("POST", "/v1/sessions", ["code": code(user)])
+        #expect(
+            try await Browser(cluster).send("POST", "/v1/sessions", ["code": kept]).status == 401
+        )
+        let own = try await Browser(cluster).send("POST", "/v1/sessions", ["code": code(user)])
         #expect(own.document["cluster_role"] == "admin")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of a token do not outlast the token that has made it`() async throws {
-        let yard = try await ClusterYard()
-        let brief = try await token(yard, ["name": "brief", "role": "admin", "ttl": "1h"])
+        let cluster = try await MasterCluster()
+        let brief = try await token(cluster, ["name": "brief", "role": "admin", "ttl": "1h"])
         let maker = brief.text("token")
-        #expect(try await token(yard, ["name": "a"], by: maker)["expires"] == brief["expires"])
-        #expect(try await token(yard, ["name": "b", "ttl": "2h"], by: maker)["status"] == 403)
-        let shorter = try await token(yard, ["name": "c", "ttl": "5m"], by: maker)
+        #expect(try await token(cluster, ["name": "a"], by: maker)["expires"] == brief["expires"])
+        #expect(try await token(cluster, ["name": "b", "ttl": "2h"], by: maker)["status"] == 403)
+        let shorter = try await token(cluster, ["name": "c", "ttl": "5m"], by: maker)
         #expect(shorter["token"] != nil && shorter.text("expires") < brief.text("expires"))
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test(arguments: [false, true])
     func `of the tokens that a removed user has made are listed, or end`(
         isRevoking: Bool
     ) async throws {
-        let yard = try await ClusterYard()
-        let ada = try await Browser(yard, as: ["name": "ada", "role": "admin"])
+        let cluster = try await MasterCluster()
+        let ada = try await Browser(cluster, as: ["name": "ada", "role": "admin"])
         let first = try await ada.send("POST", "/v1/tokens", ["name": "ci", "role": "admin"])
             .document
-        let second = try await token(yard, ["name": "deploy"], by: first.text("token"))
-        let namesake = try await token(yard, ["name": "ada", "role": "admin"])
-        let other = try await token(yard, ["name": "other"], by: namesake.text("token"))
-        let answer = try await yard.ask("DELETE", "/v1/users/ada?revoke_tokens=\(isRevoking)")
+        let second = try await token(cluster, ["name": "deploy"], by: first.text("token"))
+        let namesake = try await token(cluster, ["name": "ada", "role": "admin"])
+        let other = try await token(cluster, ["name": "other"], by: namesake.text("token"))
+        let answer = try await cluster.ask("DELETE", "/v1/users/ada?revoke_tokens=\(isRevoking)")
         #expect(
             answer.document.items("tokens").map { $0.text("name") }.sorted() == ["ci", "deploy"]
         )
         for (made, isOver) in [(first, isRevoking), (second, isRevoking), (other, false)] {
-            let status = try await yard.ask("GET", "/v1/whoami", token: made.text("token")).status
+            let status = try await cluster.ask("GET", "/v1/whoami", token: made.text("token"))
+                .status
             #expect(status == (isOver ? 401 : 200))
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `end a start that waits for its run`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let made = try await token(yard, ["name": "ci", "role": "operator"])
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let made = try await token(cluster, ["name": "ci", "role": "operator"])
         let waiting = Task {
-            try await yard.ask("POST", "/v1/jobs/a/runs?wait=10s", token: made.text("token"))
+            try await cluster.ask("POST", "/v1/jobs/a/runs?wait=10s", token: made.text("token"))
         }
         try await requireEventually {
-            try await !yard.store.pendingStarts(.tenant(nil), limit: 1).pendingStarts.isEmpty
+            try await !cluster.store.pendingStarts(.tenant(nil), limit: 1).pendingStarts.isEmpty
         }
-        _ = try await yard.ask("DELETE", "/v1/tokens/\(made.text("id"))")
+        _ = try await cluster.ask("DELETE", "/v1/tokens/\(made.text("id"))")
         #expect(try await waiting.value.status == 401)
-        try await yard.end()
+        try await cluster.end()
     }
 }
 
@@ -132,7 +136,7 @@ struct `A new tenant` {
     private static let header = "Rota-New-Tenant"
 
     @Test func `is told by whichever edit makes it, and can be refused`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let edits: [(method: String, path: String, body: Value)] = [
             ("POST", "/v1/jobs?tenant=t0", ["name": "a", "spec": ["shell": "true"]]),
             (
@@ -147,15 +151,21 @@ struct `A new tenant` {
         let refusing = [Self.header: "refuse"]
         for (number, edit) in edits.enumerated() {
             let name = "t\(number)"
-            let refused = try await yard.ask(edit.method, edit.path, edit.body, headers: refusing)
-            #expect(refused.status == 409 && refused.document.text("new_tenant") == name)
-            #expect(try await !yard.names("/v1/tenants").contains(name))
-            #expect(
-                try await yard.send(edit.method, edit.path, edit.body).header(Self.header) == name
+            let refused = try await cluster.ask(
+                edit.method,
+                edit.path,
+                edit.body,
+                headers: refusing
             )
-            #expect(try await yard.names("/v1/tenants").contains(name))
+            #expect(refused.status == 409 && refused.document.text("new_tenant") == name)
+            #expect(try await !cluster.names("/v1/tenants").contains(name))
+            #expect(
+                try await cluster.send(edit.method, edit.path, edit.body).header(Self.header)
+                    == name
+            )
+            #expect(try await cluster.names("/v1/tenants").contains(name))
             let job: Value = ["name": "b", "spec": ["shell": "true"]]
-            let next = try await yard.send(
+            let next = try await cluster.send(
                 "POST",
                 "/v1/jobs?tenant=\(name)",
                 job,
@@ -163,34 +173,35 @@ struct `A new tenant` {
             )
             #expect(next.status == 201 && next.header(Self.header) == nil)
         }
-        let trial = try await yard.send(
+        let trial = try await cluster.send(
             "POST",
             "/v1/jobs?tenant=x&dry_run=1",
             edits[0].body,
             headers: refusing
         )
         #expect(trial.header(Self.header) == "x")
-        #expect(try await !yard.names("/v1/tenants").contains("x"))
+        #expect(try await !cluster.names("/v1/tenants").contains("x"))
         #expect(
-            try await yard.send("POST", "/v1/jobs", edits[0].body, headers: refusing).status == 201
+            try await cluster.send("POST", "/v1/jobs", edits[0].body, headers: refusing).status
+                == 201
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `can replay nothing of a removed one of its name`() async throws {
-        let yard = try await ClusterYard()
-        let start = try await yard.make("first").text("rev")
-        let old = try await yard.make("old", tenant: "shop")
-        let runs = try await TestRuns(yard)
+        let cluster = try await MasterCluster()
+        let start = try await cluster.make("first").text("rev")
+        let old = try await cluster.make("old", tenant: "shop")
+        let runs = try await TestRuns(cluster)
         let grants = try await runs.start(old)
         // The store still has what comes behind this, so only the removal can refuse it.
-        let past = try await yard.store.eventHead()
+        let past = try await cluster.store.eventHead()
         try await runs.finish(grants, as: .succeeded)
-        _ = try await yard.ask("DELETE", "/v1/jobs/old?tenant=shop", headers: ["If-Match": "*"])
-        #expect(try await yard.ask("DELETE", "/v1/tenants/shop").status == 200)
-        let token = try await yard.token(tenant: "shop", role: .admin)
-        let now = try await yard.make("new", tenant: "shop").text("rev")
-        let events = try await yard.store.eventHead()
+        _ = try await cluster.ask("DELETE", "/v1/jobs/old?tenant=shop", headers: ["If-Match": "*"])
+        #expect(try await cluster.ask("DELETE", "/v1/tenants/shop").status == 200)
+        let token = try await cluster.token(tenant: "shop", role: .admin)
+        let now = try await cluster.make("new", tenant: "shop").text("rev")
+        let events = try await cluster.store.eventHead()
         let statuses = [
             "events?since=\(start)": 410, "jobs?watch=1&since=\(start)": 410,
             "events?topics=runs&since=\(now)~\(past.epoch).\(past.commit)": 410,
@@ -200,10 +211,10 @@ struct `A new tenant` {
         ]
         for (path, status) in statuses {
             #expect(
-                try await yard.send("HEAD", "/v1/" + path, token: token).status == status,
+                try await cluster.send("HEAD", "/v1/" + path, token: token).status == status,
                 "\(path)"
             )
         }
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -21,9 +21,9 @@ import Vocabulary
     private let endpoints: [EndpointDescription]
 
     init() async throws {
-        let yard = try await ClusterYard()
-        endpoints = MasterAPI.routes(yard.master.context).compactMap(\.endpoint) + Self.ofNodes
-        try await yard.end()
+        let cluster = try await MasterCluster()
+        endpoints = MasterAPI.routes(cluster.master.context).compactMap(\.endpoint) + Self.ofNodes
+        try await cluster.end()
     }
 
     private var payloads: [any Payload.Type] {
@@ -74,31 +74,31 @@ extension Shape {
 @Suite(.tags(.integration)) struct `The body of a request` {
     @Test(arguments: ["PUT", "PATCH"])
     func `erases no tenant's settings by a spec that is null`(method: String) async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let spec: Value = ["description": "The shop"]
-        _ = try await yard.ask("PUT", "/v1/tenants/shop", ["spec": spec])
-        #expect(try await yard.ask(method, "/v1/tenants/shop", ["spec": .null]).status == 422)
-        let tenant = try await yard.ask("GET", "/v1/tenants/shop").document
+        _ = try await cluster.ask("PUT", "/v1/tenants/shop", ["spec": spec])
+        #expect(try await cluster.ask(method, "/v1/tenants/shop", ["spec": .null]).status == 422)
+        let tenant = try await cluster.ask("GET", "/v1/tenants/shop").document
         #expect(tenant["spec"]?["description"] == "The shop")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `that the description shows as an example is taken`() async throws {
-        let yard = try await ClusterYard()
-        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
+        let cluster = try await MasterCluster()
+        let paths = try await cluster.ask("GET", "/v1/openapi.json").document["paths"]
         for pattern in ["/v1/jobs", "/v1/jobs/{name}:pause", "/v1/apply", "/v1/tokens"] {
             let body = paths?[pattern]?["post"]?["requestBody"]?["content"]?["application/json"]
             let path = pattern.replacing("{name}", with: "report")
-            let answer = try await yard.ask("POST", path, try #require(body?["example"]))
+            let answer = try await cluster.ask("POST", path, try #require(body?["example"]))
             #expect(answer.status < 300, "\(pattern): \(answer.document)")
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is refused with its numbers as they were written`() async throws {
-        let yard = try await ClusterYard()
-        let answer = try await yard.ask("POST", "/v1/tokens", text: #"{"name": 12e4}"#)
+        let cluster = try await MasterCluster()
+        let answer = try await cluster.ask("POST", "/v1/tokens", text: #"{"name": 12e4}"#)
         #expect(answer.document.text("detail").hasPrefix("name: this is 12e4;"))
-        try await yard.end()
+        try await cluster.end()
     }
 }

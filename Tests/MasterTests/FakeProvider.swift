@@ -51,7 +51,7 @@ final class FakeProvider: Sendable {
     func change(_ change: (inout Answers) -> Void) { state.answers.withLock { change(&$0) } }
 
     /// A master that trusts this provider; `ops` are operators of `shop`, `it` admins of all.
-    func yard(_ flags: String...) async throws -> ClusterYard {
+    func cluster(_ flags: String...) async throws -> MasterCluster {
         let file = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try Data(Self.secret.utf8).write(to: URL(filePath: file))
         defer { try? FileManager.default.removeItem(atPath: file) }
@@ -63,7 +63,7 @@ final class FakeProvider: Sendable {
         if case .run(let given) = try MasterCommand.table.parse(words + flags) {
             settings = try APISettings(given)
         }
-        return try await ClusterYard(try #require(settings))
+        return try await MasterCluster(try #require(settings))
     }
 
     /// Takes `browser` to the provider and back as somebody with `claims`; answers the last page.

@@ -15,16 +15,18 @@ private let third = String(repeating: "x", count: PageLimits.bytes / 3)
 @Suite(.tags(.integration))
 struct `Pages of members and starts` {
     @Test func `of starts end at their bytes, and say that there are more`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
         let job = ObjectKey(tenant: "default", kind: .job, name: "a")
-        for _ in 0..<3 { _ = try await yard.store.addManualStart(job, id: .random, author: third) }
+        for _ in 0..<3 {
+            _ = try await cluster.store.addManualStart(job, id: .random, author: third)
+        }
         for path in ["/v1/triggers", "/v1/triggers?job=a"] {
-            let page = try await yard.ask("GET", path).document
+            let page = try await cluster.ask("GET", path).document
             #expect(page.items("items").count == 2)
             #expect(page["more"] == true && page["next"] == .null)
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of members end at their bytes, and without a limit at nothing else`() {
@@ -44,17 +46,17 @@ struct `Pages of members and starts` {
     }
 
     @Test func `of members go on behind their cursor`() async throws {
-        let yard = try await ClusterYard()
-        let node = try await yard.open("n1")
+        let cluster = try await MasterCluster()
+        let node = try await cluster.open("n1")
         await node.join()
-        try await requireEventually { try await yard.snapshot(of: "n1") != nil }
+        try await requireEventually { try await cluster.snapshot(of: "n1") != nil }
         for path in ["/v1/nodes", "/v1/cluster/members", "/v1/cluster/views"] {
-            let first = try await yard.ask("GET", path + "?limit=1").document
+            let first = try await cluster.ask("GET", path + "?limit=1").document
             #expect(first.each("name") == ["m1"] && first["next"] == "m1", "\(path)")
-            let second = try await yard.ask("GET", path + "?limit=1&cursor=m1").document
+            let second = try await cluster.ask("GET", path + "?limit=1&cursor=m1").document
             #expect(second.each("name") == ["n1"] && second["next"] == .null, "\(path)")
         }
         await node.gossip.leave()
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -6,12 +6,12 @@ import Vocabulary
 
 @Suite struct `Edits of chains` {
     @Test func `are refused with the path, and leave the links right`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         func refusal(_ name: String, _ spec: Value) async throws -> String {
             let job: Value = [
                 "name": .string(name), "spec": spec.with(["shell": spec["shell"] ?? "true"]),
             ]
-            let answer = try await yard.ask("POST", "/v1/apply", ["items": [job]]).document
+            let answer = try await cluster.ask("POST", "/v1/apply", ["items": [job]]).document
             return answer["errors"]?.array?.first?.text("detail") ?? ""
         }
         for (name, after) in [("a", Value.null), ("x", .null), ("b", "a"), ("c", "b")] {
@@ -31,70 +31,71 @@ import Vocabulary
         for (spec, words) in wrong {
             #expect(try await refusal("b", spec).contains(words), "\(spec)")
         }
-        let paused = try await yard.ask("POST", "/v1/jobs/a:pause").document
+        let paused = try await cluster.ask("POST", "/v1/jobs/a:pause").document
         #expect(paused["status"]?["holds_up"] == ["b", "c"])
         for (name, status) in [("b", 422), ("c", 200), ("b", 200)] {
             #expect(
-                try await yard.ask("DELETE", "/v1/jobs/\(name)", headers: ["If-Match": "*"]).status
+                try await cluster.ask("DELETE", "/v1/jobs/\(name)", headers: ["If-Match": "*"])
+                    .status
                     == status
             )
         }
-        #expect(try await yard.ask("GET", "/v1/jobs/a/graph").document.each("name") == ["a"])
-        try await yard.end()
+        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.each("name") == ["a"])
+        try await cluster.end()
     }
 
     @Test func `at the same moment all get their link`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
         try await withThrowingDiscardingTaskGroup { group in
             for number in 1...5 {
                 group.addTask {
-                    try await yard.make("b\(number)", ["after": "a", "shell": "true"])
+                    try await cluster.make("b\(number)", ["after": "a", "shell": "true"])
                 }
             }
         }
-        #expect(try await yard.ask("GET", "/v1/jobs/a/graph").document.each("name").count == 6)
-        try await yard.end()
+        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.each("name").count == 6)
+        try await cluster.end()
     }
 }
 
 @Suite struct `A job in a chain` {
     @Test func `is held to the approval before it at compatible endpoints too`() async throws {
-        let yard = try await ClusterYard(compat: [.dkron, .xxlJob])
-        try await yard.make("sign-off", ["approval": ["by": ["ada"]]])
-        try await yard.make("release", ["after": "sign-off", "shell": "true"])
-        try await yard.make(
+        let cluster = try await MasterCluster(compat: [.dkron, .xxlJob])
+        try await cluster.make("sign-off", ["approval": ["by": ["ada"]]])
+        try await cluster.make("release", ["after": "sign-off", "shell": "true"])
+        try await cluster.make(
             "sweep",
             ["after": "sign-off", "executor": ["app": "shop", "handler": "sweep", "id": 7]]
         )
-        let key = try await yard.token(tenant: "default", role: .operator)
+        let key = try await cluster.token(tenant: "default", role: .operator)
         for path in [
             "/v1/jobs/release/runs", "/compat/dkron/\(key)/v1/jobs/release/run",
             "/compat/xxl-job/\(key)/jobinfo/trigger?id=7",
         ] {
-            let answer = try await yard.send("POST", path, token: key)
+            let answer = try await cluster.send("POST", path, token: key)
             let text = String(decoding: answer.body, as: UTF8.self)
             #expect(text.contains("only ada may start it manually"), "\(text)")
         }
-        #expect(try await yard.ask("GET", "/v1/triggers").document.items("items").isEmpty)
-        try await yard.end()
+        #expect(try await cluster.ask("GET", "/v1/triggers").document.items("items").isEmpty)
+        try await cluster.end()
     }
 
     @Test func `is answered with a warning if a result can rewrite its JSON`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("load")
+        let cluster = try await MasterCluster()
+        try await cluster.make("load")
         let spec: Value = [
             "after": "load",
             "http": ["url": "https://pay.example/", "body": #"{"a": "{{after.load.a}}"}"#],
         ]
-        let job = try await yard.make("pay", spec)
-        let plan = try await yard.ask(
+        let job = try await cluster.make("pay", spec)
+        let plan = try await cluster.ask(
             "POST",
             "/v1/apply?dry_run=1",
             ["items": [["name": "other", "spec": spec]]]
         ).document
         #expect(job.text(at: "status.warnings.0")?.hasSuffix("{{json.after.load.a}}") == true)
         #expect(plan.text(at: "results.0.warnings.0") == job.text(at: "status.warnings.0"))
-        try await yard.end()
+        try await cluster.end()
     }
 }

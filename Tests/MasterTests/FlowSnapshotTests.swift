@@ -13,7 +13,7 @@ import Vocabulary
         for (name, after) in jobs {
             try await desk.save("job", name, ["shell": "true", "after": after])
         }
-        return try await TestRuns(desk.yard, boot: BootIdentity.current)
+        return try await TestRuns(desk.cluster, boot: BootIdentity.current)
     }
 
     @Test(arguments: YardStore.all)
@@ -22,7 +22,7 @@ import Vocabulary
             let node = try await chain(at: desk)
             #expect(try await desk.get("jobs/sum/grid")["instants"] == [])
             for ends in [[RunState.failed], [.succeeded, .failed, .succeeded], [.succeeded]] {
-                _ = try await desk.yard.ask("POST", "/v1/jobs/load/runs")
+                _ = try await desk.cluster.ask("POST", "/v1/jobs/load/runs")
                 for end in ends { try await node.finish(node.take(), as: end) }
             }
             _ = try await node.take()
@@ -73,7 +73,7 @@ import Vocabulary
         _ store: YardStore
     ) async throws {
         try await Desk.with(store) { desk in
-            let node = try await TestRuns(desk.yard, boot: BootIdentity.current)
+            let node = try await TestRuns(desk.cluster, boot: BootIdentity.current)
             for tenant in ["default", "shop"] {
                 try await desk.save("pool", "db", ["limit": 1], in: tenant)
             }
@@ -84,10 +84,10 @@ import Vocabulary
                     name,
                     ["shell": "true", "pool": "db", "priority": .of(priority)]
                 )
-                _ = try await desk.yard.ask("POST", "/v1/jobs/\(name)/runs")
+                _ = try await desk.cluster.ask("POST", "/v1/jobs/\(name)/runs")
                 holder += try await node.take()
             }
-            _ = try await node.start(desk.yard.make("outside"))
+            _ = try await node.start(desk.cluster.make("outside"))
             #expect(
                 try await desk.get("pools/db/use?tenant=shop") == ["running": [], "waiting": []]
             )
@@ -99,7 +99,7 @@ import Vocabulary
                 try await node.finish(holder, as: .succeeded)
                 holder = try await node.take()
             }
-            #expect(try await desk.yard.ask("GET", "/v1/pools/none/use").status == 404)
+            #expect(try await desk.cluster.ask("GET", "/v1/pools/none/use").status == 404)
         }
     }
 

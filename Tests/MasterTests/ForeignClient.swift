@@ -13,10 +13,10 @@ struct ForeignClient {
     private let base: String
 
     init(_ name: CompatName) async throws {
-        let yard = try await ClusterYard(compat: [name])
-        desk = try await Desk(at: yard)
-        let key = try await yard.token(tenant: "default", role: .editor)
-        base = "http://127.0.0.1:\(yard.master.port)/compat/\(name.rawValue)/\(key)"
+        let cluster = try await MasterCluster(compat: [name])
+        desk = try await Desk(at: cluster)
+        let key = try await cluster.token(tenant: "default", role: .editor)
+        base = "http://127.0.0.1:\(cluster.master.port)/compat/\(name.rawValue)/\(key)"
     }
 
     /// `line`: A method and a path.
@@ -31,7 +31,7 @@ struct ForeignClient {
         call.timeout = nil
         call.headers = [("Content-Type", type)]
         if !body.isEmpty { call.body = Array(body.utf8) }
-        return try await desk.yard.client.send(call)
+        return try await desk.cluster.client.send(call)
     }
 
     @discardableResult

@@ -34,7 +34,7 @@ import Vocabulary
         for call in ["GET /v1/busy", "GET /v1/jobs", "GET /v1/jobs/b", "DELETE /v1/jobs/b"] {
             #expect(try await client.send(call + "?pretty=1&odd=1").leftOut == "odd", "\(call)")
         }
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `keeps an interval's anchor by sending back what it has read`() async throws {
@@ -55,7 +55,7 @@ import Vocabulary
             )
             #expect(try await client.desk.get("jobs/a")["spec"]?["anchor"] == nil)
         }
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `changes only what it has changed in a job that it has read`() async throws {
@@ -69,7 +69,7 @@ import Vocabulary
         try await client.post("/v1/jobs", read.with(["owner": "li", "metadata": ["a": "b"]]))
         let expected = before.with(["owner": "li", "labels": ["a=b", "own"]])
         #expect(try await client.desk.get("jobs/a")["spec"] == expected)
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `gets what its filters and orders ask for`() async throws {
@@ -100,7 +100,7 @@ import Vocabulary
         for path in ["/health", "/v1/isleader", "/v1/pause"] {
             #expect(try await client.send("GET " + path).status == 200)
         }
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `restores a backup, and keeps names that Rota does not have`() async throws {
@@ -124,7 +124,7 @@ import Vocabulary
             try await client.send("DELETE /v1/jobs/gr%C3%B6%C3%9Fe").json["parent_job"]
                 == "_private"
         )
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `has the password of a URL kept as a secret, as long as its job`() async throws {
@@ -157,7 +157,7 @@ import Vocabulary
         #expect(try await client.post("/v1/jobs", sent).status == 201)
         try await client.send("DELETE /v1/jobs/a")
         #expect(try await versions() == [])
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 }
 
@@ -177,7 +177,7 @@ import Vocabulary
         let task = try await client.get("/xcron/queryTask?task_id=" + id)["data"]?["callback"]
         #expect(task?.text("url") == url.replacing("hunter2", with: "xxxxx"))
         #expect(task?["body"] == ["N": .number(1.2345678901234567e19)])
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test(arguments: [
@@ -198,7 +198,7 @@ import Vocabulary
         #expect(try await client.desk.get("jobs").column("name") == [.string(job)])
         let found = try await client.get("/xcron/queryTask?task_id=" + id)
         #expect(found.text(at: "data.format") == time)
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `is refused a time after 2199 as in 0.2.0, and leaves no job`() async throws {
@@ -207,7 +207,7 @@ import Vocabulary
         let task: Value = ["type": 1, "format": "9999999999", "callback": callback]
         #expect(try await client.post("/xcron/createTask", task).json["code"] == 1001)
         #expect(try await client.desk.get("jobs").column("name") == [])
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 }
 
@@ -221,6 +221,6 @@ import Vocabulary
         #expect(await client.desk.done("job list").output.contains("running"))
         try await client.send("GET /_night/0")
         #expect(await !client.desk.done("job list").output.contains("running"))
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 }

@@ -15,9 +15,9 @@ struct `The API` {
     private let spec: Value = ["spec": ["shell": "echo changed"]]
 
     @Test func `changes nothing when it is only asked what would come of it`() async throws {
-        let yard = try await ClusterYard()
-        for name in ["a", "b"] { try await yard.make(name) }
-        let before = try await yard.store.pulse()
+        let cluster = try await MasterCluster()
+        for name in ["a", "b"] { try await cluster.make(name) }
+        let before = try await cluster.store.pulse()
         let items: Value = ["items": [["name": "b", "spec": ["shell": "true"]]]]
         let trials: [(String, String, Value?)] = [
             ("POST", "/v1/apply?dry_run=true&prune=true", items),
@@ -27,21 +27,21 @@ struct `The API` {
             ("POST", "/v1/jobs/a:pause?dry_run=true", ["reason": "x"]),
         ]
         for (method, path, body) in trials {
-            let answer = try await yard.ask(method, path, body, headers: any)
+            let answer = try await cluster.ask(method, path, body, headers: any)
             #expect(answer.status == 200, "\(method) \(path): \(answer.document)")
             #expect(answer.document["dry_run"] == true, "\(method) \(path)")
         }
         for path in ["/v1/jobs/a/runs?dry_run=1", "/v1/cluster/keys?dry_run=1"] {
-            #expect(try await yard.ask("POST", path).status == 400)
+            #expect(try await cluster.ask("POST", path).status == 400)
         }
-        #expect(try await yard.store.pulse() == before)
-        try await yard.end()
+        #expect(try await cluster.store.pulse() == before)
+        try await cluster.end()
     }
 
     @Test func `has no route that takes what it does not know`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let routes = try await yard.ask("GET", "/v1").document["routes"]?.array ?? []
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let routes = try await cluster.ask("GET", "/v1").document["routes"]?.array ?? []
         #expect(routes.count > 30)
         for route in routes.compactMap(\.string) {
             let parts = route.split(separator: " ")
@@ -56,48 +56,53 @@ struct `The API` {
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment
             }.joined(separator: "/")
-            let status = try await yard.ask(method, "/\(path)?nonsense=1", headers: any).status
+            let status = try await cluster.ask(method, "/\(path)?nonsense=1", headers: any).status
             #expect((status == 400) != isForeign, "\(route): \(status)")
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `looks at conditions before it does anything`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let before = try await yard.store.pulse()
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let before = try await cluster.store.pulse()
         let other = ["If-Match": "\"99\""]
         for path in ["a:pause", "a/runs", "a:backfill"] {
             var body: Value = [:]
             if path == "a:backfill" {
                 body = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
             }
-            let status = try await yard.ask("POST", "/v1/jobs/\(path)", body, headers: other).status
+            let status = try await cluster.ask("POST", "/v1/jobs/\(path)", body, headers: other)
+                .status
             #expect(status == 412, "\(path)")
         }
         let items: Value = ["items": [["name": "a", "spec": ["shell": "false"]]]]
-        #expect(try await yard.ask("POST", "/v1/apply", items, headers: other).status == 412)
-        #expect(try await yard.ask("PUT", "/v1/jobs/gone", spec, headers: any).status == 412)
-        #expect(try await yard.store.pulse() == before)
+        #expect(try await cluster.ask("POST", "/v1/apply", items, headers: other).status == 412)
+        #expect(try await cluster.ask("PUT", "/v1/jobs/gone", spec, headers: any).status == 412)
+        #expect(try await cluster.store.pulse() == before)
         let known = ["If-None-Match": "\"1\""]
-        let same = try await yard.send("GET", "/v1/jobs/a", headers: known)
+        let same = try await cluster.send("GET", "/v1/jobs/a", headers: known)
         #expect(same.status == 304 && same.body.isEmpty && same.header("etag") == "\"1\"")
         let list = ["If-Match": "\"1\", \"8\""]
-        #expect(try await yard.ask("PUT", "/v1/jobs/a", spec, headers: list).status == 200)
-        #expect(try await yard.ask("GET", "/v1/jobs/a", headers: known).status == 200)
-        try await yard.end()
+        #expect(try await cluster.ask("PUT", "/v1/jobs/a", spec, headers: list).status == 200)
+        #expect(try await cluster.ask("GET", "/v1/jobs/a", headers: known).status == 200)
+        try await cluster.end()
     }
 
     @Test func `gives calendars versions, alone and in manifests`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let path = "/v1/calendars/days"
         func days(_ day: String) -> Value { ["spec": ["exclude": [.string(day)]]] }
         let new = ["If-None-Match": "*"]
-        #expect(try await yard.ask("PUT", path, days("2026-12-24"), headers: new).status == 201)
-        #expect(try await yard.ask("PUT", path, days("2026-12-25")).status == 428)
+        #expect(try await cluster.ask("PUT", path, days("2026-12-24"), headers: new).status == 201)
+        #expect(try await cluster.ask("PUT", path, days("2026-12-25")).status == 428)
         let first = ["If-Match": "\"1\""]
-        #expect(try await yard.ask("PATCH", path, days("2026-12-25"), headers: first).status == 200)
-        #expect(try await yard.ask("PUT", path, days("2026-12-26"), headers: first).status == 412)
+        #expect(
+            try await cluster.ask("PATCH", path, days("2026-12-25"), headers: first).status == 200
+        )
+        #expect(
+            try await cluster.ask("PUT", path, days("2026-12-26"), headers: first).status == 412
+        )
         func manifest(_ version: Int64) -> Value {
             [
                 "items": [
@@ -108,75 +113,75 @@ struct `The API` {
                 ]
             ]
         }
-        let late = try await yard.ask("POST", "/v1/apply", manifest(1))
+        let late = try await cluster.ask("POST", "/v1/apply", manifest(1))
         #expect(late.status == 412)
         #expect(late.document["errors"]?.array?.first?["pointer"] == "#/items/0/version")
-        #expect(try await yard.ask("POST", "/v1/apply", manifest(2)).status == 200)
-        #expect(try await yard.ask("GET", path).document["version"] == 3)
+        #expect(try await cluster.ask("POST", "/v1/apply", manifest(2)).status == 200)
+        #expect(try await cluster.ask("GET", path).document["version"] == 3)
         // The same once more is no change, whatever it was based on.
-        #expect(try await yard.ask("POST", "/v1/apply", manifest(2)).status == 200)
-        try await yard.end()
+        #expect(try await cluster.ask("POST", "/v1/apply", manifest(2)).status == 200)
+        try await cluster.end()
     }
 
     @Test func `says in which manifest a fault is`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let items: Value = [
             ["name": "a", "spec": ["shell": "true"]],
             ["name": "b", "spec": ["shell": "true"], "schedule": "0 3 * * *"],
             ["name": "Z 3", "spec": ["shell": "true"]], ["kind": "pond", "name": "p"],
             ["name": "c", "spec": ["shell": "true", "schedule": "61 * * * *"]],
         ]
-        let answer = try await yard.ask("POST", "/v1/apply", ["items": items])
+        let answer = try await cluster.ask("POST", "/v1/apply", ["items": items])
         let pointers = answer.document["errors"]?.array?.compactMap { $0["pointer"]?.string }
         #expect(
             pointers == [
                 "#/items/1/schedule", "#/items/2/name", "#/items/3/kind", "#/items/4/spec/schedule",
             ]
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `shows one tenant unless it is asked for all, listed or watched`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for tenant in ["acme", "default"] {
-            for name in ["a", "b"] { try await yard.make(name, tenant: tenant) }
+            for name in ["a", "b"] { try await cluster.make(name, tenant: tenant) }
         }
         func tenants(_ events: [Value]) -> [String] {
             events.compactMap { $0["object"]?["tenant"]?.string }
         }
-        #expect(try await yard.names() == ["a", "b"])
-        #expect(try await yard.names("/v1/jobs?tenant=*") == ["a", "b", "a", "b"])
-        #expect(tenants(try await yard.watch("/v1/jobs?watch=1")) == ["default", "default"])
-        #expect(Set(tenants(try await yard.watch("/v1/jobs?watch=true&tenant=*"))).count == 2)
-        #expect(Set(tenants(try await yard.watch("/v1/events"))).count == 2)
+        #expect(try await cluster.names() == ["a", "b"])
+        #expect(try await cluster.names("/v1/jobs?tenant=*") == ["a", "b", "a", "b"])
+        #expect(tenants(try await cluster.watch("/v1/jobs?watch=1")) == ["default", "default"])
+        #expect(Set(tenants(try await cluster.watch("/v1/jobs?watch=true&tenant=*"))).count == 2)
+        #expect(Set(tenants(try await cluster.watch("/v1/events"))).count == 2)
         var (cursor, seen): (String?, [Value]) = ("", [])
         while let text = cursor {
             let path = "/v1/jobs?tenant=*&limit=1&cursor=\(text)"
-            let page = try await yard.ask("GET", path).document
+            let page = try await cluster.ask("GET", path).document
             seen += page["items"]?.array ?? []
             cursor = page["next"]?.string
         }
         #expect(seen.map { $0["tenant"] } == ["acme", "acme", "default", "default"])
-        let acme = try await yard.token(tenant: "acme", role: .reader)
-        let own = try await yard.ask("GET", "/v1/jobs?tenant=*", token: acme).document["items"]
+        let acme = try await cluster.token(tenant: "acme", role: .reader)
+        let own = try await cluster.ask("GET", "/v1/jobs?tenant=*", token: acme).document["items"]
         #expect(own?.array?.map { $0["tenant"] } == ["acme", "acme"])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `does not take a job for another one of its name`() async throws {
-        let yard = try await ClusterYard()
-        let old = try await yard.make("a")
-        #expect(try await yard.ask("POST", "/v1/jobs/a/runs").status == 201)
+        let cluster = try await MasterCluster()
+        let old = try await cluster.make("a")
+        #expect(try await cluster.ask("POST", "/v1/jobs/a/runs").status == 201)
         let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
-        let session = try await yard.store.openSession(node, term: .seconds(60))
-        let start = try #require(try await yard.store.dueStarts(perJob: 1).first)
+        let session = try await cluster.store.openSession(node, term: .seconds(60))
+        let start = try #require(try await cluster.store.dueStarts(perJob: 1).first)
         let run = RunID("01ARZ3NDEKTSV4RRFFQ69G5FAV")
         let item = ClaimItem(
             job: UID(old["uid"]?.string ?? ""),
             revision: try #require(Revision(old["rev"]?.string ?? "")),
             subject: .pendingStart(start.id, run: run)
         )
-        let outcomes = try await yard.store.claim(session, id: RequestID("c"), items: [item])
+        let outcomes = try await cluster.store.claim(session, id: RequestID("c"), items: [item])
         guard case .won(let grants)? = outcomes.first, let grant = grants.first else {
             Issue.record("\(outcomes)")
             return
@@ -189,12 +194,12 @@ struct `The API` {
             ending: .unexplained,
             retryDelay: .zero
         )
-        _ = try await yard.store.finish(session, completions: [end])
-        #expect(try await yard.ask("POST", "/v1/runs/\(run)/nothing").status == 404)
-        #expect(try await yard.ask("DELETE", "/v1/jobs/a", headers: any).status == 200)
-        try await yard.make("a")
-        #expect(try await yard.ask("POST", "/v1/runs/\(run):retry").status == 409)
-        #expect(try await yard.store.dueStarts(perJob: 10).isEmpty)
-        try await yard.end()
+        _ = try await cluster.store.finish(session, completions: [end])
+        #expect(try await cluster.ask("POST", "/v1/runs/\(run)/nothing").status == 404)
+        #expect(try await cluster.ask("DELETE", "/v1/jobs/a", headers: any).status == 200)
+        try await cluster.make("a")
+        #expect(try await cluster.ask("POST", "/v1/runs/\(run):retry").status == 409)
+        #expect(try await cluster.store.dueStarts(perJob: 10).isEmpty)
+        try await cluster.end()
     }
 }

@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite struct `An import into a cluster` {
     @Test func `takes the jobs beside those that the cluster refuses`() async throws {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         await desk.done("tenant set default jobs=3")
         let path = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }
@@ -21,11 +21,11 @@ import Vocabulary
         )
         #expect(try await desk.get("jobs").column("name") == ["a", "b", "c"])
         #expect(await desk.rota("job import dkron \(path) --accept nods").code == .usage)
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `gives root no unit of a user whose folder is a link`() async throws {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         let folder = try TestFolder()
         let units = try folder.make("dotfiles")
         try folder.write("[Timer]\nOnCalendar=daily\n", to: "dotfiles/a.timer")
@@ -34,12 +34,12 @@ import Vocabulary
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: units)
         let output = await desk.rota("job import systemd \(link) --plan -o yaml").output
         #expect(output.contains("/bin/echo x") && !output.contains("user: root"), "\(output)")
-        try await desk.yard.end()
+        try await desk.cluster.end()
         withExtendedLifetime(folder) {}
     }
 
     @Test func `pauses a live job whose new request has a change`() async throws {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         let folder = try TestFolder()
         for (host, accepted, count) in [("a", " --accept nodes", 0), ("b", "", 1)] {
             let job =
@@ -48,7 +48,7 @@ import Vocabulary
             let output = await desk.done("job import dkron " + path + accepted).output
             #expect(output.contains("\(count) paused"), "\(output)")
         }
-        try await desk.yard.end()
+        try await desk.cluster.end()
         withExtendedLifetime(folder) {}
     }
 }
@@ -58,7 +58,7 @@ import Vocabulary
     private let folder: TestFolder
 
     init() async throws {
-        desk = try await Desk(at: ClusterYard())
+        desk = try await Desk(at: MasterCluster())
         folder = try TestFolder()
     }
 
@@ -77,7 +77,7 @@ import Vocabulary
         let errors = await desk.done("job import crontab \(crontab) --tz UTC").errors
         #expect(errors.contains("defaults for retries"), "\(errors)")
         #expect(try await desk.get("jobs").column("spec").map { $0["time_zone"] } == [nil, nil])
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `overwrites a job of another origin only if told to`() async throws {
@@ -87,7 +87,7 @@ import Vocabulary
         await desk.done(try line("disabled: true") + " --yes --accept all")
         #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == "disabled")
         #expect(try await desk.get("jobs/a")["spec"]?["shell"] == nil)
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `leaves a job paused or live, and says which`() async throws {
@@ -98,7 +98,7 @@ import Vocabulary
         #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == nil)
         await desk.done("job pause a --for 1h")
         #expect(await desk.rota(try line(host: "b")).output.contains("current pause expires"))
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `gives no two jobs one id of XXL-JOB`() async throws {
@@ -110,7 +110,7 @@ import Vocabulary
                 "job/h-7 already has this XXL-JOB id"
             )
         )
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `tells programs of changes and refusals`() async throws {
@@ -120,26 +120,26 @@ import Vocabulary
         #expect(again.items("jobs").first?.items("changes").first?["kind"] == "nodes")
         let refused = await desk.rota(try line("retries: many") + " -o json").document
         #expect(refused.items("jobs").first?.text("refusal").hasPrefix("retries: ") == true)
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 }
 
 @Suite struct `A first day, a last day and a cooldown` {
     @Test func `put off the next start that a job shows`() async throws {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         await desk.done("job add a --shell true --every 10s --cooldown 1h")
         await desk.done("job run a")
-        let runs = try await TestRuns(desk.yard)
+        let runs = try await TestRuns(desk.cluster)
         try await runs.finish(runs.take(), as: .succeeded)
         let status = try await desk.get("jobs/a")["status"]
         let end = try #require(try await desk.get("runs").column("finished").first?.instant)
         #expect(status?["next"]?.instant == end.advanced(by: .seconds(3_600)))
         #expect(await desk.rota("why a").output.contains("for its cooldown to end"))
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `show in next, why and the list`() async throws {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         let days = "--first-day 2040-01-02 --last-day 2040-01-03"
         await desk.done("job add a --shell true --schedule @daily --cooldown 5m " + days)
         for what in ["a", "--expr @daily " + days] {
@@ -158,6 +158,6 @@ import Vocabulary
             "overlap=allow": "cooldown requires",
             "schedule=": "requires a schedule",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 }

@@ -282,13 +282,13 @@ import Vocabulary
         try await Desk.with { desk in
             await desk.done("job add tick --schedule '* * * * * *' --shell true")
             let key = ObjectKey(tenant: "default", kind: .job, name: "tick")
-            let job = try await desk.yard.master.context.editor.record(key)
+            let job = try await desk.cluster.master.context.editor.record(key)
             let (start, time) = (job.createdAt, Instant(unixSeconds: job.createdAt.unixSeconds + 1))
             let skips =
                 [SkipRange(from: start, through: start + .seconds(3_600), count: 0, reason: .store)]
                 + (100..<130).map { .single(start + .seconds($0), because: .superseded) }
-            try await desk.yard.store.restore(past: skips.map { .skipped(job.uid, key, $0) })
-            try await requireEventually { desk.yard.master.context.clock.now > time }
+            try await desk.cluster.store.restore(past: skips.map { .skipped(job.uid, key, $0) })
+            try await requireEventually { desk.cluster.master.context.clock.now > time }
             for command in ["why tick --at \(time)", "run list --job tick --times --to \(time)"] {
                 #expect(await desk.done(command).output.contains("the store was unavailable"))
             }

@@ -11,18 +11,21 @@ import Vocabulary
 @Suite(.tags(.integration))
 struct `The list of jobs` {
     @Test func `is filtered, sorted, counted and cut by the master`() async throws {
-        let yard = try await ClusterYard()
-        let job = try await yard.make(
+        let cluster = try await MasterCluster()
+        let job = try await cluster.make(
             "a",
             ["shell": "true", "labels": ["ETL"], "owner": "ops team"]
         )
-        try await yard.make(
+        try await cluster.make(
             "b",
             ["shell": "true", "labels": ["etl"], "schedule": "0 0 0 1 1 * 2099"]
         )
-        try await yard.make("c", ["shell": "true", "schedule": "* * * * *", "description": "x:y"])
-        #expect(try await yard.names("/v1/jobs?filter=state:new") == ["a", "b", "c"])
-        let runs = try await TestRuns(yard)
+        try await cluster.make(
+            "c",
+            ["shell": "true", "schedule": "* * * * *", "description": "x:y"]
+        )
+        #expect(try await cluster.names("/v1/jobs?filter=state:new") == ["a", "b", "c"])
+        let runs = try await TestRuns(cluster)
         try await runs.finish(try await runs.start(job), as: .failed)
         let cases = [
             "state:failed,lost": "a", "tag:etl -state:failed": "b", "label:etl": "ab",
@@ -31,70 +34,75 @@ struct `The list of jobs` {
         ]
         for (filter, names) in cases {
             #expect(
-                try await yard.names("/v1/jobs?filter=" + filter.replacing(" ", with: "%20"))
+                try await cluster.names("/v1/jobs?filter=" + filter.replacing(" ", with: "%20"))
                     .joined() == names,
                 "\(filter)"
             )
         }
-        let page = try await yard.ask("GET", "/v1/jobs?sort=next&limit=1&fields=name,spec.schedule")
-            .document
+        let page = try await cluster.ask(
+            "GET",
+            "/v1/jobs?sort=next&limit=1&fields=name,spec.schedule"
+        )
+        .document
         #expect(
             page["items"] == [["name": "c", "spec": ["schedule": "* * * * *"]]]
                 && page["total"] == 3
         )
         #expect(
-            try await yard.names("/v1/jobs?sort=next&cursor=\(page.text("next"))") == ["b", "a"]
+            try await cluster.names("/v1/jobs?sort=next&cursor=\(page.text("next"))") == ["b", "a"]
         )
         for wrong in [
             "filter=stat:failed", "filter=state:faild", "sort=size", "fields=nam",
             "sort=last&cursor=\(page.text("next"))",
         ] {
-            #expect(try await yard.ask("GET", "/v1/jobs?" + wrong).status == 400)
+            #expect(try await cluster.ask("GET", "/v1/jobs?" + wrong).status == 400)
         }
         #expect(
-            try await yard.ask("GET", "/v1/jobs").document.each("status")[0]["last"]?["state"]
+            try await cluster.ask("GET", "/v1/jobs").document.each("status")[0]["last"]?["state"]
                 == "failed"
         )
         #expect(
-            try await yard.ask("GET", "/v1/jobs?runs=20").document.each("status").map {
+            try await cluster.ask("GET", "/v1/jobs?runs=20").document.each("status").map {
                 $0["runs"]?.array?.count
             } == [1, 0, 0]
         )
-        #expect(try await yard.ask("GET", "/v1/attention").document.each("count").last == 1)
+        #expect(try await cluster.ask("GET", "/v1/attention").document.each("count").last == 1)
         #expect(
-            try await yard.ask("GET", "/v1/stats?job=a&days=2").document.each("failures").contains(
-                1
-            )
+            try await cluster.ask("GET", "/v1/stats?job=a&days=2").document.each("failures")
+                .contains(
+                    1
+                )
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `takes back what it has answered, and a crontab twice`() async throws {
-        let yard = try await ClusterYard()
-        let job = try await yard.make("a").with(["spec": ["shell": "false"]])
-        #expect(try await yard.ask("PUT", "/v1/jobs/a", job).status == 200)
-        let late = try await yard.ask("PUT", "/v1/jobs/a", job)
+        let cluster = try await MasterCluster()
+        let job = try await cluster.make("a").with(["spec": ["shell": "false"]])
+        #expect(try await cluster.ask("PUT", "/v1/jobs/a", job).status == 200)
+        let late = try await cluster.ask("PUT", "/v1/jobs/a", job)
         #expect(late.status == 412 && late.document["current"]?["version"] == 2)
         #expect(
-            try await yard.send("GET", "/v1/jobs/a", headers: ["Accept": "application/yaml"]).text
+            try await cluster.send("GET", "/v1/jobs/a", headers: ["Accept": "application/yaml"])
+                .text
                 .hasPrefix("kind: job\n")
         )
         for (hour, action) in [(3, "create"), (4, "update")] {
-            let plan = try await yard.ask(
+            let plan = try await cluster.ask(
                 "POST",
                 "/v1/import:crontab",
                 ["text": .string("0 \(hour) * * * backup\nnonsense\n")]
             ).document
             #expect(plan["lines"]?.array?.map { $0.text("action") } == [action, "refuse"])
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `takes one body under one key`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for (name, status) in [("A", 422), ("a", 201), ("a", 200), ("b", 422)] {
             #expect(
-                try await yard.ask(
+                try await cluster.ask(
                     "POST",
                     "/v1/jobs",
                     ["name": .string(name), "spec": ["shell": "true"]],
@@ -102,25 +110,25 @@ struct `The list of jobs` {
                 ).status == status
             )
         }
-        #expect(try await yard.ask("GET", "/v1/audit").document.each("subject") == ["a"])
-        try await yard.end()
+        #expect(try await cluster.ask("GET", "/v1/audit").document.each("subject") == ["a"])
+        try await cluster.end()
     }
 
     @Test func `is refused to whoever asks too often, and to nobody else`() async throws {
         var settings = APISettings()
         settings.tokenRate = 1
-        let yard = try await ClusterYard(settings)
-        let greedy = try await yard.token(tenant: "acme", role: .reader)
+        let cluster = try await MasterCluster(settings)
+        let greedy = try await cluster.token(tenant: "acme", role: .reader)
         try await requireEventually {
-            try await yard.send("GET", "/v1/jobs", token: greedy).header("retry-after") == "1"
+            try await cluster.send("GET", "/v1/jobs", token: greedy).header("retry-after") == "1"
         }
         #expect(
-            try await yard.ask(
+            try await cluster.ask(
                 "GET",
                 "/v1",
-                token: try await yard.token(tenant: "acme", role: .reader)
+                token: try await cluster.token(tenant: "acme", role: .reader)
             ).document["limits"]?["token_rate"] == 1
         )
-        try await yard.end()
+        try await cluster.end()
     }
 }

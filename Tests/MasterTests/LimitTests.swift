@@ -16,7 +16,7 @@ private func unknownNames(_ count: Int) -> Value {
     .object(Dictionary(uniqueKeysWithValues: (0..<count).map { ("p\($0)", Value.object([:])) }))
 }
 
-extension ClusterYard {
+extension MasterCluster {
     fileprivate func apply(_ items: [Value]) async throws {
         let answer = try await ask("POST", "/v1/apply", ["items": .array(items)])
         try #require(answer.status == 200, "\(answer.document)")
@@ -71,26 +71,26 @@ extension ClusterYard {
     }
 
     @Test func `are all told by the index, under the names that they had`() async throws {
-        let yard = try await ClusterYard()
-        let told = try await yard.ask("GET", "/v1").document["limits"]
+        let cluster = try await MasterCluster()
+        let told = try await cluster.ask("GET", "/v1").document["limits"]
         #expect(told?.object?.count == APISettings().limits.count)
         let former: [String: Value] = [
             "body_bytes": 4_194_304, "page": 1_000, "header_bytes": 32_768, "streams": 1_024,
             "token_rate": 2_000, "tenant_rate": 5_000, "burst_seconds": 10,
         ]
         for (name, amount) in former { #expect(told?[name] == amount, "\(name)") }
-        try await yard.end()
+        try await cluster.end()
     }
 }
 
 @Suite struct `Small input that multiplies` {
     @Test func `is refused in a crontab`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for (variables, size, lines) in [(4, 60_000, 3_000), (1, 20_000, 5_000)] {
             let text =
                 (0..<variables).map { "V\($0)=\(letters(size))\n" }.joined()
                 + (0..<lines).map { "0 1 * * * /opt/p\($0)\n" }.joined()
-            let answer = try await yard.ask(
+            let answer = try await cluster.ask(
                 "POST",
                 "/v1/import:crontab?dry_run=1",
                 ["text": .string(text)]
@@ -98,49 +98,49 @@ extension ClusterYard {
             #expect(answer.status == 413)
             #expect(answer.document.text("detail").contains("the jobs exceed 8MB"))
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is refused in a message to many, and nothing of it is stored`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.addChannel()
-        let answer = try await yard.message(repeats: 240, recipients: 50)
+        let cluster = try await MasterCluster()
+        try await cluster.addChannel()
+        let answer = try await cluster.message(repeats: 240, recipients: 50)
         #expect(answer.status == 422 && answer.document.text("detail").contains("exceed 4MB"))
-        #expect(try await yard.pages("/v1/messages?limit=1000", "id") == [[]])
-        try await yard.end()
+        #expect(try await cluster.pages("/v1/messages?limit=1000", "id") == [[]])
+        try await cluster.end()
     }
 
     @Test func `is refused where a tenant's defaults go into every manifest`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let nodes = (0..<1_000).map { letters(56) + "\($0)" }
         let defaults: Value = ["spec": ["defaults": ["where": ["nodes": .of(nodes)]]]]
-        let set = try await yard.ask("PUT", "/v1/tenants/default", defaults)
+        let set = try await cluster.ask("PUT", "/v1/tenants/default", defaults)
         try #require(set.status < 300, "\(set.document)")
         let items = (0..<1_000).map { number -> Value in
             ["name": .string("j\(number)"), "spec": ["shell": "true"]]
         }
-        #expect(try await yard.ask("POST", "/v1/apply", ["items": .array(items)]).status == 413)
-        #expect(try await yard.names() == [])
-        try await yard.end()
+        #expect(try await cluster.ask("POST", "/v1/apply", ["items": .array(items)]).status == 413)
+        #expect(try await cluster.names() == [])
+        try await cluster.end()
     }
 
     @Test func `gets a short list of faults`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
         let requests: [(String, Value)] = [
             ("/v1/jobs/a/runs", ["parameters": unknownNames(20_000)]),
             ("/v1/jobs/a/runs", unknownNames(2_000)),
             ("/v1/jobs", ["name": "b", "spec": unknownNames(2_000)]),
         ]
         for (path, body) in requests {
-            let answer = try await yard.send("POST", path, body)
+            let answer = try await cluster.send("POST", path, body)
             #expect(answer.status == 422 && answer.body.count < 64 << 10, "\(path)")
             #expect(try JSON.parse(answer.body).items("errors").count == 101, "\(path)")
         }
         let spec: Value = ["shell": "true", "parameters": unknownNames(30_000)]
-        let answer = try await yard.ask("POST", "/v1/jobs", ["name": "b", "spec": spec])
+        let answer = try await cluster.ask("POST", "/v1/jobs", ["name": "b", "spec": spec])
         #expect(answer.document.text("detail") == "too many parameters; write at most 32")
-        try await yard.end()
+        try await cluster.end()
     }
 }
 
@@ -151,19 +151,19 @@ extension ClusterYard {
     }
 
     @Test func `of jobs goes on behind a page that is full of bytes`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.apply(["a", "b", "c"].map { job($0, letters(710_000)) })
-        #expect(try await yard.pages("/v1/jobs?limit=1000", "name") == [["a", "b"], ["c"]])
+        let cluster = try await MasterCluster()
+        try await cluster.apply(["a", "b", "c"].map { job($0, letters(710_000)) })
+        #expect(try await cluster.pages("/v1/jobs?limit=1000", "name") == [["a", "b"], ["c"]])
         // A master that needs over ten seconds for its index asks the caller to try again.
         try await requireEventually {
-            try await yard.send("GET", "/v1/jobs?sort=-name&limit=1&fields=name").status == 200
+            try await cluster.send("GET", "/v1/jobs?sort=-name&limit=1&fields=name").status == 200
         }
-        #expect(try await yard.pages("/v1/jobs?sort=-name", "name") == [["c", "b"], ["a"]])
-        try await yard.end()
+        #expect(try await cluster.pages("/v1/jobs?sort=-name", "name") == [["c", "b"], ["a"]])
+        try await cluster.end()
     }
 
     @Test func `of versions has each once, with what it has changed`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for number in 1...24 {
             // The large ones fill more than a page, and lie between small ones.
             let body = (4...6).contains(number) ? letters(710_000) : ""
@@ -171,37 +171,37 @@ extension ClusterYard {
             manifest = manifest.with([
                 "spec": manifest["spec"]?.with(["owner": .string("o\(number)")]) ?? [:]
             ])
-            try await yard.apply([manifest])
+            try await cluster.apply([manifest])
         }
-        let pages = try await yard.pages("/v1/jobs/a/versions?limit=1000", "version")
+        let pages = try await cluster.pages("/v1/jobs/a/versions?limit=1000", "version")
         #expect(pages.count > 1)
         let versions: [Value] = (1...24).reversed().map { (number: Int) in .of(number) }
         #expect(pages.flatMap(\.self) == versions)
-        let fifth = try await yard.ask("GET", "/v1/jobs/a/versions/5").document
+        let fifth = try await cluster.ask("GET", "/v1/jobs/a/versions/5").document
         #expect(fifth["diff"] == [#"owner: "o4" → "o5""#])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of messages goes on, also through those that a filter leaves out`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.addChannel()
-        let sent = try await yard.message(repeats: 175, recipients: 3).document.each("id")
-        let pages = try await yard.pages("/v1/messages?limit=1000", "id")
+        let cluster = try await MasterCluster()
+        try await cluster.addChannel()
+        let sent = try await cluster.message(repeats: 175, recipients: 3).document.each("id")
+        let pages = try await cluster.pages("/v1/messages?limit=1000", "id")
         #expect(pages.map(\.count) == [2, 1] && Set(pages.joined()) == Set(sent))
-        #expect(try await yard.pages("/v1/messages?channel=other", "id") == [[], []])
-        try await yard.end()
+        #expect(try await cluster.pages("/v1/messages?channel=other", "id") == [[], []])
+        try await cluster.end()
     }
 
     @Test func `of templates goes on by bytes and by count`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         // The name of a field has no limit of its own.
         let spec: Value = ["text": "hello", "fields": .object([letters(710_000): "a"])]
-        try await yard.apply(
+        try await cluster.apply(
             ["a", "b", "c"].map { ["kind": "template", "name": .string($0), "spec": spec] }
         )
-        #expect(try await yard.pages("/v1/templates?limit=9", "name") == [["a", "b"], ["c"]])
-        #expect(try await yard.pages("/v1/templates?limit=1", "name") == [["a"], ["b"], ["c"]])
-        try await yard.end()
+        #expect(try await cluster.pages("/v1/templates?limit=9", "name") == [["a", "b"], ["c"]])
+        #expect(try await cluster.pages("/v1/templates?limit=1", "name") == [["a"], ["b"], ["c"]])
+        try await cluster.end()
     }
 
     @Test func `of any other kind is cut in the same way`() {

@@ -11,29 +11,29 @@ import Vocabulary
         ] as [(Value, String)]
     )
     func `is unconfirmed before its takeover and after`(spec: Value, cause: String) async throws {
-        let yard = try await ClusterYard()
-        let job = try await yard.ask("POST", "/v1/jobs", ["name": "a", "spec": spec]).document
-        let runs = try await TestRuns(yard)
+        let cluster = try await MasterCluster()
+        let job = try await cluster.ask("POST", "/v1/jobs", ["name": "a", "spec": spec]).document
+        let runs = try await TestRuns(cluster)
         let reported = try #require(await runs.start(job).first)
         try await runs.finish([reported], as: .killed)
-        let over = try await yard.ask("GET", "/v1/runs/\(reported.run)").document
+        let over = try await cluster.ask("GET", "/v1/runs/\(reported.run)").document
         #expect(over["unconfirmed"] == .null)
 
         let path = "/v1/runs/" + (try #require(await runs.start(job).first)).run.text
-        let beat = try await yard.store.renew(runs.session).beat
-        try #require(await yard.store.expire(runs.session, observed: beat))
-        let ordered = try await yard.ask("POST", path + ":kill", [:]).document
+        let beat = try await cluster.store.renew(runs.session).beat
+        try #require(await cluster.store.expire(runs.session, observed: beat))
+        let ordered = try await cluster.ask("POST", path + ":kill", [:]).document
         #expect(ordered["finished"] == .null)
         #expect(ordered["unconfirmed"]?["cause"] == .string(cause))
 
-        let heir = try await TestRuns(yard).session
-        _ = try await yard.store.takeOver(runs.session, by: heir, limit: 10)
-        let closed = try await yard.ask("GET", path).document
+        let heir = try await TestRuns(cluster).session
+        _ = try await cluster.store.takeOver(runs.session, by: heir, limit: 10)
+        let closed = try await cluster.ask("GET", path).document
         #expect(closed["reason"] == "node n9 was lost")
         #expect(closed["reason_coded"]?["code"] == "node-lost")
         #expect(closed["reason_coded"]?["values"] == ["node": "n9"])
         #expect(closed["unconfirmed"]?["cause"] == .string(cause))
         #expect(closed["unconfirmed"]?.text("hint").isEmpty == false)
-        try await yard.end()
+        try await cluster.end()
     }
 }

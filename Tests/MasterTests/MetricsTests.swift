@@ -21,8 +21,8 @@ struct `A scrape` {
         return Dictionary(uniqueKeysWithValues: pairs.map { ($0[0], $0[1]) })
     }
 
-    private func scrape(_ yard: ClusterYard, token: String?) async throws -> [String: String] {
-        let answer = try await yard.send("GET", "/metrics", token: token)
+    private func scrape(_ cluster: MasterCluster, token: String?) async throws -> [String: String] {
+        let answer = try await cluster.send("GET", "/metrics", token: token)
         #expect(answer.status == 200)
         return samples(String(decoding: answer.body, as: UTF8.self))
     }
@@ -31,61 +31,64 @@ struct `A scrape` {
         samples.filter { $0.key.hasPrefix("rota_troubles{") }
     }
 
-    /// A yard whose store is behind a proxy.
-    private func farYard() async throws -> (ClusterYard, ServerProxy) {
+    /// A cluster whose store is behind a proxy.
+    private func farYard() async throws -> (MasterCluster, ServerProxy) {
         let url = try PostgresServer.freshURL()
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         let proxy = try ServerProxy(to: String(place))
-        return (try await ClusterYard(storeURL: url.replacing(place, with: proxy.place)), proxy)
+        return (try await MasterCluster(storeURL: url.replacing(place, with: proxy.place)), proxy)
     }
 
     @Test func `counts troubles from zero, and back`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let failed = #"rota_troubles{tenant="default",kind="failed"}"#
-        let well = try await scrape(yard, token: nil)
+        let well = try await scrape(cluster, token: nil)
         #expect(well["rota_store_up"] == "1" && well[failed] == "0")
         #expect(Set(troubles(well).values) == ["0"])
-        let runs = try await TestRuns(yard)
-        let jobs = [try await yard.make("load"), try await yard.make("report")]
+        let runs = try await TestRuns(cluster)
+        let jobs = [try await cluster.make("load"), try await cluster.make("report")]
         for job in jobs { try await runs.finish(try await runs.start(job), as: .failed) }
-        let bad = troubles(try await scrape(yard, token: nil))
+        let bad = troubles(try await scrape(cluster, token: nil))
         #expect(bad.filter { $0.value != "0" } == [failed: "2"])
         for job in jobs { try await runs.finish(try await runs.start(job), as: .succeeded) }
-        #expect(troubles(try await scrape(yard, token: nil)) == troubles(well))
-        try await yard.end()
+        #expect(troubles(try await scrape(cluster, token: nil)) == troubles(well))
+        try await cluster.end()
     }
 
     @Test func `names other tenants only to a role for the whole cluster`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        try await yard.make("quiet", tenant: "mill")
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        try await cluster.make("quiet", tenant: "mill")
         for tenant in ["shop", "bank"] {
-            let job = try await yard.make("load", tenant: tenant)
+            let job = try await cluster.make("load", tenant: tenant)
             try await runs.finish(try await runs.start(job), as: .failed)
         }
         let shop = #"rota_troubles{tenant="shop",kind="failed"}"#
         let bank = #"rota_troubles{tenant="bank",kind="failed"}"#
-        let all = try await scrape(yard, token: try await yard.token(tenant: "*", role: .reader))
+        let all = try await scrape(
+            cluster,
+            token: try await cluster.token(tenant: "*", role: .reader)
+        )
         #expect(troubles(all).filter { $0.value != "0" } == [shop: "1", bank: "1"])
         #expect(all[#"rota_troubles{tenant="mill",kind="failed"}"#] == "0")
-        let token = try await yard.token(tenant: "shop", role: .admin)
-        let own = troubles(try await scrape(yard, token: token))
+        let token = try await cluster.token(tenant: "shop", role: .admin)
+        let own = troubles(try await scrape(cluster, token: token))
         #expect(own.filter { $0.value != "0" } == [shop: "1"])
         #expect(own.keys.allSatisfy { $0.contains(#"tenant="shop""#) })
-        #expect(try await yard.send("GET", "/metrics?tenant=bank", token: token).status == 404)
-        try await yard.end()
+        #expect(try await cluster.send("GET", "/metrics?tenant=bank", token: token).status == 404)
+        try await cluster.end()
     }
 
     /// The samples of the jobs' metrics, without `rota_job_`, the tenant's label and quotes.
     private func jobs(
-        _ yard: ClusterYard,
+        _ cluster: MasterCluster,
         _ query: String = "",
         token: String? = nil
     ) async throws -> [String: String] {
         var page: [String: String] = [:]
         // A busy machine may leave them out of a scrape.
         try await requireEventually {
-            page = samples(try await yard.send("GET", "/metrics" + query, token: token).text)
+            page = samples(try await cluster.send("GET", "/metrics" + query, token: token).text)
             return page["rota_jobs_omitted"] == "0"
         }
         return page.reduce(into: [:]) { found, sample in
@@ -96,145 +99,145 @@ struct `A scrape` {
     }
 
     @Test func `follows a job from no run over a success to a failure`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        let job = try await yard.make("load")
-        try await yard.make("manual", ["shell": "true"])
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        let job = try await cluster.make("load")
+        try await cluster.make("manual", ["shell": "true"])
         let (success, next) = (
             "last_success_timestamp_seconds{load}", "next_timestamp_seconds{load}"
         )
-        let new = try await jobs(yard)
+        let new = try await jobs(cluster)
         #expect(Set(new.keys) == [success, next] && new[success] == "0")
         let due = try #require(new[next].flatMap { Int64($0) })
         #expect(due % 86_400 == 3 * 3_600 && due > SystemClock.wall.unixSeconds - 60)
 
         let first = try await runs.start(job)
         try await runs.finish(first, as: .succeeded)
-        let record = try #require(try await yard.store.run(first[0].run))
+        let record = try #require(try await cluster.store.run(first[0].run))
         let end = try #require(record.finishedAt)
-        let good = try await jobs(yard)
+        let good = try await jobs(cluster)
         #expect(good[success] == "\(end.unixSeconds)")
         #expect(good["last_outcome{load,outcome=succeeded}"] == "1")
         let seconds = record.claimedAt.duration(to: end) / .seconds(1)
         #expect(good["last_duration_seconds{load}"].flatMap { Double($0) } == seconds)
 
         try await runs.finish(try await runs.start(job), as: .failed)
-        let bad = try await jobs(yard)
+        let bad = try await jobs(cluster)
         #expect(bad[success] == good[success])
         #expect(bad.keys.filter { $0.contains("outcome") } == ["last_outcome{load,outcome=failed}"])
         let (uid, now) = (record.key.job, SystemClock.wall)
-        let restarted = try await LastRuns(store: yard.store).successes(of: [uid], at: now)
+        let restarted = try await LastRuns(store: cluster.store).successes(of: [uid], at: now)
         #expect(restarted == [uid: end])
 
-        #expect(try await yard.send("POST", "/v1/jobs/load:pause").status == 200)
-        #expect(try await jobs(yard)[next] == nil)
-        try await yard.end()
+        #expect(try await cluster.send("POST", "/v1/jobs/load:pause").status == 200)
+        #expect(try await jobs(cluster)[next] == nil)
+        try await cluster.end()
     }
 
     @Test func `counts a success only when all shards have succeeded`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        try await yard.make("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        try await cluster.make("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
         let success = "last_success_timestamp_seconds{load}"
         for second in [RunState.failed, .succeeded] {
-            #expect(try await yard.send("POST", "/v1/jobs/load/runs").status < 300)
+            #expect(try await cluster.send("POST", "/v1/jobs/load/runs").status < 300)
             var shards: [Grant] = []
             try await requireEventually {
                 shards += try await runs.take()
                 return shards.count == 2
             }
             try await runs.finish([shards[0]], as: .succeeded)
-            #expect(try await jobs(yard)[success] == "0")
+            #expect(try await jobs(cluster)[success] == "0")
             try await runs.finish([shards[1]], as: second)
-            let ended = try await jobs(yard)
+            let ended = try await jobs(cluster)
             #expect(ended["last_outcome{load,outcome=\(second)}"] == "1")
             #expect((ended[success] != "0") == (second == .succeeded))
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `follows an outcome that a person has marked`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        let grants = try await runs.start(try await yard.make("load"))
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        let grants = try await runs.start(try await cluster.make("load"))
         try await runs.finish(grants, as: .failed)
         let success = "last_success_timestamp_seconds{load}"
-        #expect(try await jobs(yard)[success] == "0")
+        #expect(try await jobs(cluster)[success] == "0")
         let path = "/v1/runs/\(grants[0].run):mark"
-        #expect(try await yard.send("POST", path, ["state": "skipped"]).status == 201)
-        let marked = try await jobs(yard)
+        #expect(try await cluster.send("POST", path, ["state": "skipped"]).status == 201)
+        let marked = try await jobs(cluster)
         #expect(marked["last_outcome{load,outcome=skipped}"] == "1" && marked[success] != "0")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `has a next time that moves on`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("tick", ["shell": "true", "schedule": "@every 1s"])
+        let cluster = try await MasterCluster()
+        try await cluster.make("tick", ["shell": "true", "schedule": "@every 1s"])
         let next = "next_timestamp_seconds{tick}"
-        let first = try #require(try await jobs(yard)[next])
-        try await requireEventually { try await jobs(yard)[next] ?? "" > first }
-        try await yard.end()
+        let first = try #require(try await jobs(cluster)[next])
+        try await requireEventually { try await jobs(cluster)[next] ?? "" > first }
+        try await cluster.end()
     }
 
     @Test func `has only the jobs that the token may see and the filter selects`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         for (tenant, name) in [("shop", "load"), ("shop", "mail"), ("bank", "load")] {
-            try await yard.make(name, tenant: tenant)
+            try await cluster.make(name, tenant: tenant)
         }
         func names(_ query: String, _ token: String? = nil) async throws -> [String] {
-            try await jobs(yard, query, token: token).keys.filter { $0.hasPrefix("next") }
+            try await jobs(cluster, query, token: token).keys.filter { $0.hasPrefix("next") }
                 .map { String($0.drop { $0 != "=" }.dropFirst().dropLast()) }.sorted()
         }
-        let shop = try await yard.token(tenant: "shop", role: .reader)
+        let shop = try await cluster.token(tenant: "shop", role: .reader)
         #expect(try await names("") == ["bank,load", "shop,load", "shop,mail"])
         #expect(try await names("?filter=name:lo") == ["bank,load", "shop,load"])
         #expect(try await names("?tenant=bank") == ["bank,load"])
         #expect(try await names("", shop) == ["shop,load", "shop,mail"])
         #expect(try await names("?filter=name:lo", shop) == ["shop,load"])
-        #expect(try await yard.send("GET", "/metrics?filter=colour:red").status == 400)
-        try await yard.end()
+        #expect(try await cluster.send("GET", "/metrics?filter=colour:red").status == 400)
+        try await cluster.end()
     }
 
     @Test func `with too many jobs gives each tenant its turn, and counts the rest`() async throws {
-        let yard = try await ClusterYard()
-        for number in 10..<30 { try await yard.make("j\(number)", tenant: "big") }
-        try await yard.make("only", tenant: "small")
-        let all = try await yard.master.context.jobs(in: nil, within: .all)
+        let cluster = try await MasterCluster()
+        for number in 10..<30 { try await cluster.make("j\(number)", tenant: "big") }
+        try await cluster.make("only", tenant: "small")
+        let all = try await cluster.master.context.jobs(in: nil, within: .all)
         for seed in 0..<UInt64(20) {
             var (sample, chance) = (JobSample(limit: 4), SeededGenerator(seed: seed))
             for job in all.shuffled(using: &chance) { sample.add(job) }
             #expect(sample.jobs.map(\.key.name) == ["j10", "j11", "j12", "only"], "seed \(seed)")
             #expect(sample.omitted == 17)
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of a master says that the store is silent, and counts nothing`() async throws {
-        let (yard, proxy) = try await farYard()
-        let token = try await yard.token(tenant: "*", role: .reader)
-        #expect(try await scrape(yard, token: token)["rota_store_up"] == "1")
+        let (cluster, proxy) = try await farYard()
+        let token = try await cluster.token(tenant: "*", role: .reader)
+        #expect(try await scrape(cluster, token: token)["rota_store_up"] == "1")
         proxy.isMute = true
-        let silent = try await scrape(yard, token: token)
+        let silent = try await scrape(cluster, token: token)
         #expect(silent["rota_store_up"] == "0" && troubles(silent).isEmpty)
         #expect(silent["rota_jobs_omitted"] == nil)
         proxy.isMute = false
         proxy.cut()
         try await requireEventually {
-            let back = try await scrape(yard, token: token)
+            let back = try await scrape(cluster, token: token)
             return back["rota_store_up"] == "1" && !troubles(back).isEmpty
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `of a node says that the store is silent, and then that ends are late`() async throws
     {
-        let (yard, proxy) = try await farYard()
+        let (cluster, proxy) = try await farYard()
         let node = try await Node.make(
-            NodeSettings(yard.settings(ofNode: "n1")),
+            NodeSettings(cluster.settings(ofNode: "n1")),
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
-        let runs = try await TestRuns(yard)
-        let grant = try #require(try await runs.start(try await yard.make("load")).first)
+        let runs = try await TestRuns(cluster)
+        let grant = try #require(try await runs.start(try await cluster.make("load")).first)
         let well = samples(await NodeMetrics.text(of: node.context))
         #expect(well["rota_store_up"] == "1" && well["rota_ends_late"] == "0")
         #expect(well["rota_session_lost"] == "1", "it has not opened one")
@@ -258,7 +261,7 @@ struct `A scrape` {
         delivering.cancel()
         await delivering.value
         node.server.stop()
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `leaves one question for each tenant with a store that hangs`() async throws {

@@ -6,71 +6,73 @@ import Vocabulary
 @Suite(.tags(.integration))
 struct `A tenant that is not there` {
     @Test func `is named beside the usual answer, with a near one`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("pay", tenant: "shop")
-        _ = try await yard.ask("PATCH", "/v1/tenants/empty", ["spec": [:]])
+        let cluster = try await MasterCluster()
+        try await cluster.make("pay", tenant: "shop")
+        _ = try await cluster.ask("PATCH", "/v1/tenants/empty", ["spec": [:]])
         let requests = [
             ("GET", "cluster", 200), ("GET", "jobs", 200), ("GET", "runs", 200),
             ("GET", "jobs/pay", 404), ("POST", "jobs/pay:pause", 404),
         ]
         for (method, path, status) in requests {
             let body: Value? = method == "GET" ? nil : [:]
-            let answer = try await yard.send(method, "/v1/\(path)?tenant=shpo", body)
+            let answer = try await cluster.send(method, "/v1/\(path)?tenant=shpo", body)
             #expect(answer.status == status, "\(path)")
             #expect(answer.header("Rota-No-Tenant") == "shpo", "\(path)")
             #expect(answer.header("Rota-Near-Tenant") == "shop", "\(path)")
         }
         for tenant in ["shop", "empty", "default"] {
-            let answer = try await yard.send("GET", "/v1/jobs?tenant=\(tenant)")
+            let answer = try await cluster.send("GET", "/v1/jobs?tenant=\(tenant)")
             #expect(answer.status == 200 && answer.header("Rota-No-Tenant") == nil, "\(tenant)")
         }
-        _ = try await yard.ask("DELETE", "/v1/jobs/pay?tenant=shop", headers: ["If-Match": "*"])
-        _ = try await yard.ask("DELETE", "/v1/tenants/shop")
-        let removed = try await yard.send("GET", "/v1/jobs?tenant=shop")
+        _ = try await cluster.ask("DELETE", "/v1/jobs/pay?tenant=shop", headers: ["If-Match": "*"])
+        _ = try await cluster.ask("DELETE", "/v1/tenants/shop")
+        let removed = try await cluster.send("GET", "/v1/jobs?tenant=shop")
         #expect(removed.header("Rota-No-Tenant") == "shop")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is named beside an edit that changes nothing or is refused`() async throws {
-        let yard = try await ClusterYard()
-        _ = try await yard.ask("POST", "/v1/users?tenant=shop", ["name": "dee"])
+        let cluster = try await MasterCluster()
+        _ = try await cluster.ask("POST", "/v1/users?tenant=shop", ["name": "dee"])
         let revocation: Value = ["role": .null]
-        let mistyped = try await yard.send("PATCH", "/v1/users/dee?tenant=shpo", revocation)
+        let mistyped = try await cluster.send("PATCH", "/v1/users/dee?tenant=shpo", revocation)
         #expect(mistyped.status == 200 && mistyped.header("Rota-Near-Tenant") == "shop")
         let message: Value = ["channel": "mail", "text": "hi"]
-        let refused = try await yard.send("POST", "/v1/messages?tenant=shpo", message)
+        let refused = try await cluster.send("POST", "/v1/messages?tenant=shpo", message)
         #expect(refused.status == 422 && refused.header("Rota-No-Tenant") == "shpo")
-        let idle = try await yard.ask("PATCH", "/v1/users/dee?tenant=shpo", revocation)
+        let idle = try await cluster.ask("PATCH", "/v1/users/dee?tenant=shpo", revocation)
         #expect(idle.document["unchanged"] == true)
-        let meant = try await yard.ask("PATCH", "/v1/users/dee?tenant=shop", revocation)
+        let meant = try await cluster.ask("PATCH", "/v1/users/dee?tenant=shop", revocation)
         #expect(meant.status == 200 && meant.document["unchanged"] == nil)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is not named by the edit that removes it, or would make it`() async throws {
-        let yard = try await ClusterYard()
-        _ = try await yard.ask("PATCH", "/v1/tenants/shop", ["spec": [:]])
-        let removal = try await yard.send("DELETE", "/v1/tenants/shop")
+        let cluster = try await MasterCluster()
+        _ = try await cluster.ask("PATCH", "/v1/tenants/shop", ["spec": [:]])
+        let removal = try await cluster.send("DELETE", "/v1/tenants/shop")
         #expect(removal.status == 200 && removal.header("Rota-No-Tenant") == nil)
         let job: Value = ["name": "a", "spec": ["shell": "true"]]
-        let trial = try await yard.send("POST", "/v1/jobs?tenant=shop&dry_run=1", job)
+        let trial = try await cluster.send("POST", "/v1/jobs?tenant=shop&dry_run=1", job)
         #expect(trial.status < 300 && trial.header("Rota-No-Tenant") == nil)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `leads a tenant's people to their own only`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("pay", tenant: "bank")
-        let token = try await yard.token(tenant: "shop", role: .admin)
+        let cluster = try await MasterCluster()
+        try await cluster.make("pay", tenant: "bank")
+        let token = try await cluster.token(tenant: "shop", role: .admin)
         let hints = [
             "shpo": "Did you mean shop?", "bnak": "rota tenant list", "bank": "rota tenant list",
         ]
         for (tenant, hint) in hints {
             let path = "/v1/jobs?tenant=\(tenant)"
-            let answer = try await yard.ask("GET", path, token: token)
+            let answer = try await cluster.ask("GET", path, token: token)
             #expect(answer.status == 404 && answer.document.text("hint") == hint)
-            #expect(try await yard.send("GET", path, token: token).header("Rota-No-Tenant") == nil)
+            #expect(
+                try await cluster.send("GET", path, token: token).header("Rota-No-Tenant") == nil
+            )
         }
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -11,7 +11,7 @@ import Vocabulary
 @Suite struct `The further verbs` {
     @Test func `take a job for its newest run, or for the one under way`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make(
+            try await desk.cluster.make(
                 "gate",
                 ["approval": [:], "schedule": "@daily", "overlap": "allow"]
             )
@@ -38,7 +38,7 @@ import Vocabulary
                 await desk.done("run list --state waiting -o json").document["items"]?.array?.count
             }
             for name in ["a", "b"] {
-                try await desk.yard.make(name)
+                try await desk.cluster.make(name)
                 try await desk.runs(1, of: name, ending: .failed)
             }
             #expect(await desk.rota("job run a none").code == .notFound)
@@ -53,7 +53,7 @@ import Vocabulary
 
     @Test func `choose jobs by a filter, but never by an empty one`() async throws {
         try await Desk.with { desk in
-            for name in ["a", "b", "c"] { try await desk.yard.make(name) }
+            for name in ["a", "b", "c"] { try await desk.cluster.make(name) }
             await desk.done("job set job/a job/b owner=ops")
             let paused = "job list --filter state:paused -o name"
             #expect(await desk.rota("job pause --filter ' '").code == .usage)
@@ -68,7 +68,7 @@ import Vocabulary
 
     @Test func `lead from a former name of a job to its current one`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("a")
+            try await desk.cluster.make("a")
             for (old, new) in [("a", "b"), ("b", "c")] {
                 await desk.done("job rename \(old) \(new)")
                 let answer = await desk.rota("why a")
@@ -82,7 +82,7 @@ import Vocabulary
 
     @Test func `tell of an incident by its job, and who has heard of it`() async throws {
         try await Desk.furnished { desk in
-            let earlier = desk.yard.master.context.clock.now.advanced(by: .seconds(-7_200))
+            let earlier = desk.cluster.master.context.clock.now.advanced(by: .seconds(-7_200))
             let late = try await desk.incident(.late, of: "hello", since: earlier)
             let page = await desk.done("incident show \(late)").output
             #expect(page.contains(/alert for +ada on channel\/ops by policy\/ops/), "\(page)")

@@ -87,7 +87,7 @@ import Vocabulary
                     #expect(outcome.code == .usage && outcome.output == "", "\(noun) \(line)")
                 }
             }
-            let answer = try await desk.yard.ask("GET", "/v1/messages?state=bogus")
+            let answer = try await desk.cluster.ask("GET", "/v1/messages?state=bogus")
             #expect(answer.status == 400)
         }
     }
@@ -129,12 +129,12 @@ import Vocabulary
     @Test func `deletes none of several if one of them is in use`() async throws {
         try await Desk.with { desk in
             for pool in ["free", "used"] { await desk.done("pool add \(pool) limit=1") }
-            try await desk.yard.make("etl", ["shell": "true", "pool": "used"])
+            try await desk.cluster.make("etl", ["shell": "true", "pool": "used"])
             #expect(await desk.rota("pool rm free used --yes").code == .conflict)
             #expect(await desk.done("pool list -o name").output == "pool/free\npool/used\n")
 
-            try await desk.yard.make("alone")
-            try await desk.yard.make("load", ["shell": "true", "after": "etl"])
+            try await desk.cluster.make("alone")
+            try await desk.cluster.make("load", ["shell": "true", "after": "etl"])
             #expect(await desk.rota("job rm alone etl --yes").errors.contains("load"))
             #expect(await desk.done("job list -o name").output.contains("job/alone"))
         }

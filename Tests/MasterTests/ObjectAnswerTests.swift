@@ -9,17 +9,17 @@ import Vocabulary
 /// Pins real answers field by field: null, absent and empty are three different things to clients.
 @Suite(.tags(.integration)) struct `The answers about` {
     /// Each of `requests`, as in `POST /v1/jobs {…}`, with its status, headers and answer.
-    private func transcript(of requests: String, at yard: ClusterYard) async throws -> String {
+    private func transcript(of requests: String, at cluster: MasterCluster) async throws -> String {
         var text = ""
         for line in requests.split(separator: "\n") {
             let words = line.split(separator: " ", maxSplits: 2).map(String.init)
             let body = try words.dropFirst(2).first.map { try JSON.parse(Array($0.utf8)) }
             let headers = ["PATCH", "DELETE"].contains(words[0]) ? ["If-Match": "*"] : [:]
-            var answer = try await yard.send(words[0], words[1], body, headers: headers)
+            var answer = try await cluster.send(words[0], words[1], body, headers: headers)
             // A master that is held up answers what it has by then.
             try await requireEventually {
                 guard answer.text.contains(#""complete":false"#) else { return true }
-                answer = try await yard.send(words[0], words[1], body, headers: headers)
+                answer = try await cluster.send(words[0], words[1], body, headers: headers)
                 return false
             }
             let tags = ["etag", "rota-revision"].filter { answer.header($0) != nil }
@@ -39,9 +39,9 @@ import Vocabulary
     }
 
     private func expect(_ requests: String, named name: String) async throws {
-        let yard = try await ClusterYard()
-        try expectGolden(try await transcript(of: requests, at: yard), named: name)
-        try await yard.end()
+        let cluster = try await MasterCluster()
+        try expectGolden(try await transcript(of: requests, at: cluster), named: name)
+        try await cluster.end()
     }
 
     @Test func `jobs are as recorded`() async throws {
@@ -86,13 +86,13 @@ import Vocabulary
     }
 
     @Test func `a job with runs are as recorded`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        let job = try await yard.make("a", ["shell": "true", "schedule": "@yearly"])
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        let job = try await cluster.make("a", ["shell": "true", "schedule": "@yearly"])
         try await runs.finish(try await runs.start(job), as: .failed)
-        let text = try await transcript(of: "GET /v1/jobs/a?runs=2", at: yard)
+        let text = try await transcript(of: "GET /v1/jobs/a?runs=2", at: cluster)
         try expectGolden(text, named: "job-with-runs.txt")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `calendars and schedules are as recorded`() async throws {

@@ -52,7 +52,7 @@ import Vocabulary
     @Test func `never write over what somebody else has written meanwhile`() async throws {
         try await Desk.with { desk in
             await fill(desk)
-            let other = try await Desk(at: desk.yard)
+            let other = try await Desk(at: desk.cluster)
             desk.state.withLock { $0.edit = { $0.replacing("theirs", with: "mine") } }
             for (kind, adding, field) in Self.samples {
                 for (round, line) in ["set a \(field)=mine", "edit a"].enumerated() {
@@ -100,7 +100,7 @@ import Vocabulary
 
     @Test func `take a manifest of their own kind, and no other`() async throws {
         try await Desk.with { desk in
-            let path = desk.yard.folder + "/pool.yaml"
+            let path = desk.cluster.folder + "/pool.yaml"
             try CommandEnvironment.thisMachine(transport: desk).files
                 .write(path, Array("{kind: pool, name: db, spec: {limit: 2}}".utf8), mode: 0o600)
             #expect(await desk.rota("template add -f \(path)").errors.contains("not a template"))

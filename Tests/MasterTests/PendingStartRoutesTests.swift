@@ -7,46 +7,46 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `Starts that wait` {
     @Test func `are listed with who asked, and taken back one by one or together`() async throws {
-        let yard = try await ClusterYard()
-        for name in ["a", "b"] { try await yard.make(name) }
+        let cluster = try await MasterCluster()
+        for name in ["a", "b"] { try await cluster.make(name) }
         var ids: [Value] = []
         for path in ["a", "a", "a", "b"] {
-            let start = try await yard.ask("POST", "/v1/jobs/\(path)/runs")
+            let start = try await cluster.ask("POST", "/v1/jobs/\(path)/runs")
             #expect(start.status == 201)
             ids.append(start.document["trigger"] ?? .null)
         }
         func listed(_ path: String = "/v1/triggers") async throws -> [Value] {
-            try await yard.ask("GET", path).document["items"]?.array?.map { $0["id"] ?? .null }
+            try await cluster.ask("GET", path).document["items"]?.array?.map { $0["id"] ?? .null }
                 ?? []
         }
-        let first = try await yard.ask("GET", "/v1/triggers?limit=1").document
+        let first = try await cluster.ask("GET", "/v1/triggers?limit=1").document
         #expect(first["more"] == true)
         let item = try #require(first["items"]?.array?.first)
         #expect(item["job"] == "a" && item["cause"] == "manual" && item["state"] == "waiting")
         #expect(item["cause_detail"]?.string?.isEmpty == false)
         #expect(item["waits"] == "for an eligible node: no nodes are known")
         // There is room for one at a time, but none is under way.
-        let rest = try await yard.ask("GET", "/v1/triggers?job=a").document["items"]?.array
+        let rest = try await cluster.ask("GET", "/v1/triggers?job=a").document["items"]?.array
         #expect(rest?.last?["waits"] == item["waits"])
         #expect(try await listed() == ids)
         #expect(try await listed("/v1/triggers?job=b") == [ids[3]])
 
         let second = ids[1].integer ?? 0
         let one = "/v1/triggers/\(second)"
-        #expect(try await yard.ask("DELETE", one + "?tenant=other").status == 404)
-        #expect(try await yard.ask("DELETE", one).status == 200)
-        #expect(try await yard.ask("DELETE", one).status == 404)
+        #expect(try await cluster.ask("DELETE", one + "?tenant=other").status == 404)
+        #expect(try await cluster.ask("DELETE", one).status == 200)
+        #expect(try await cluster.ask("DELETE", one).status == 404)
         #expect(try await listed() == [ids[0], ids[2], ids[3]])
-        let others = try await yard.ask("DELETE", "/v1/jobs/a/triggers").document
+        let others = try await cluster.ask("DELETE", "/v1/jobs/a/triggers").document
         #expect(others["items"]?.array?.map { $0["id"] } == [ids[0], ids[2]])
         #expect(try await listed() == [ids[3]])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `say what keeps all nodes from them`() async throws {
         try await Desk.furnished { desk in
             func wait(of job: String) async throws -> Value? {
-                let list = try await desk.yard.ask("GET", "/v1/triggers?job=\(job)").document
+                let list = try await desk.cluster.ask("GET", "/v1/triggers?job=\(job)").document
                 return list["items"]?.array?.first?["waits_coded"]
             }
             await desk.done("pool set narrow 1")
@@ -58,7 +58,7 @@ struct `Starts that wait` {
             #expect(await desk.done("run list --state waiting --job far").output.contains("north"))
             #expect(try await wait(of: "pooled")?["code"] != "awaits-pool")
 
-            try await desk.yard.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
+            try await desk.cluster.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
             await desk.done("job run billed")
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
             await desk.done("job cancel billed")
@@ -67,7 +67,7 @@ struct `Starts that wait` {
             await desk.done("job set holder pool=narrow")
             await desk.done("job cancel far yearly")
             await desk.done("job run holder")
-            #expect(try await TestRuns(desk.yard).take().count == 1)
+            #expect(try await TestRuns(desk.cluster).take().count == 1)
             await desk.done("job run far")
             await desk.done("job run pooled")
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])

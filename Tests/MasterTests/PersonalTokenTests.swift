@@ -14,12 +14,12 @@ import Vocabulary
 struct `A personal token` {
     /// A login as the command line sees it.
     private struct Login {
-        let yard: ClusterYard
+        let cluster: MasterCluster
         let begun: Value
 
-        init(_ yard: ClusterYard) async throws {
-            self.yard = yard
-            begun = try await Browser(yard).send("POST", "/v1/logins", ["name": "<b>laptop"])
+        init(_ cluster: MasterCluster) async throws {
+            self.cluster = cluster
+            begun = try await Browser(cluster).send("POST", "/v1/logins", ["name": "<b>laptop"])
                 .document
         }
 
@@ -29,7 +29,7 @@ struct `A personal token` {
             let proof: Value = [
                 "code": begun["code"] ?? .null, "secret": secret ?? begun["secret"] ?? .null,
             ]
-            return try await Browser(yard).send("POST", "/v1/logins:check", proof)
+            return try await Browser(cluster).send("POST", "/v1/logins:check", proof)
         }
 
         func approve(in browser: Browser) async throws -> Int {
@@ -37,16 +37,16 @@ struct `A personal token` {
         }
     }
 
-    private func role(of token: String, _ yard: ClusterYard) async throws -> String {
-        let me = try await yard.ask("GET", "/v1/whoami?tenant=shop", token: token)
+    private func role(of token: String, _ cluster: MasterCluster) async throws -> String {
+        let me = try await cluster.ask("GET", "/v1/whoami?tenant=shop", token: token)
         return me.status == 200 ? me.document["role"]?.string ?? "none" : "\(me.status)"
     }
 
     @Test func `comes from a login that its user approves once, with a password`() async throws {
-        let yard = try await ClusterYard()
-        let other = try await Browser(yard, as: ["name": "eve"])
-        _ = try await Browser(yard, as: ["name": "ada", "role": "editor"], in: "shop")
-        let (login, ada) = (try await Login(yard), Browser(yard))
+        let cluster = try await MasterCluster()
+        let other = try await Browser(cluster, as: ["name": "eve"])
+        _ = try await Browser(cluster, as: ["name": "ada", "role": "editor"], in: "shop")
+        let (login, ada) = (try await Login(cluster), Browser(cluster))
         #expect(try await ada.send("GET", login.page).text.contains("current-password"))
         _ = try await login.approve(in: ada)
         let signedIn = try await ada.submit(
@@ -65,25 +65,27 @@ struct `A personal token` {
         #expect(try await login.check().document["token"] == .null)
 
         #expect(try await [login.approve(in: ada), login.approve(in: other)] == [200, 401])
-        #expect(try await login.check(secret: Login(yard).begun["secret"]).status == 401)
+        #expect(try await login.check(secret: Login(cluster).begun["secret"]).status == 401)
         let token = try await login.check().document.text("token")
         let job: Value = ["name": "mine", "spec": ["shell": "true"]]
-        #expect(try await yard.ask("POST", "/v1/jobs", job, token: token).status == 201)
-        let entry = try await yard.ask("GET", "/v1/audit?subject=mine").document.items("items")[0]
+        #expect(try await cluster.ask("POST", "/v1/jobs", job, token: token).status == 201)
+        let entry = try await cluster.ask("GET", "/v1/audit?subject=mine").document.items("items")[
+            0
+        ]
         #expect(entry["by"] == "ada" && entry.text("via").hasPrefix("token "))
-        let link = try await yard.ask("POST", "/v1/sessions:link", token: token).document.text(
+        let link = try await cluster.ask("POST", "/v1/sessions:link", token: token).document.text(
             "link"
         )
         #expect(!link.contains("code"), "a link would let it choose a password")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `comes from single sign-on, and lasts no longer than its session would`()
         async throws
     {
         let provider = try FakeProvider()
-        let yard = try await provider.yard("--oidc-role", "dev=editor@shop:billing")
-        let (login, browser) = (try await Login(yard), Browser(yard))
+        let cluster = try await provider.cluster("--oidc-role", "dev=editor@shop:billing")
+        let (login, browser) = (try await Login(cluster), Browser(cluster))
         let start = "/sso?login=" + login.begun.text("code")
         #expect(try await browser.send("GET", login.page).text.contains(start))
         let back = try await provider.signIn(
@@ -94,23 +96,23 @@ struct `A personal token` {
         #expect(back.header("refresh") == "0; url=" + login.page)
         #expect(try await login.approve(in: browser) == 200)
         let token = try await login.check().document.text("token")
-        let me = try await yard.ask("GET", "/v1/whoami", token: token).document
+        let me = try await cluster.ask("GET", "/v1/whoami", token: token).document
         #expect(me["role"] == "editor" && me["app"] == "billing")
         #expect(
-            try #require(me["expires"]?.instant) <= yard.master.context.clock.now
+            try #require(me["expires"]?.instant) <= cluster.master.context.clock.now
                 + .seconds(12 * 3_600)
         )
-        try await provider.signIn(Browser(yard), ["groups": ["dev", "ops"]])
-        #expect(try await yard.ask("GET", "/v1/whoami", token: token).document["app"] == .null)
-        try await provider.signIn(Browser(yard), ["groups": []])
-        #expect(try await role(of: token, yard) == "none")
-        try await yard.end()
+        try await provider.signIn(Browser(cluster), ["groups": ["dev", "ops"]])
+        #expect(try await cluster.ask("GET", "/v1/whoami", token: token).document["app"] == .null)
+        try await provider.signIn(Browser(cluster), ["groups": []])
+        #expect(try await role(of: token, cluster) == "none")
+        try await cluster.end()
     }
 
     @Test func `is saved by rota login after single sign-on`() async throws {
         let provider = try FakeProvider()
-        let yard = try await provider.yard()
-        let (desk, browser) = (try await Desk(at: yard), Browser(yard))
+        let cluster = try await provider.cluster()
+        let (desk, browser) = (try await Desk(at: cluster), Browser(cluster))
         async let login = desk.done("login")
         func shownCode() -> String? {
             desk.state.withLock { $0.outcome.errors }.firstMatch(of: /device\?code=(\S+)/).map {
@@ -127,12 +129,12 @@ struct `A personal token` {
         #expect(try await browser.submit("/device?code=" + code, ["approve": "1"]).status == 200)
         _ = await login
         let saved = try String(
-            contentsOfFile: yard.folder + "/.config/rota/contexts.json",
+            contentsOfFile: cluster.folder + "/.config/rota/contexts.json",
             encoding: .utf8
         )
         let token = String(try #require(saved.firstMatch(of: /rota_\w+~ada/)).0)
-        #expect(try await role(of: token, yard) == "admin")
-        let refusal = try await Browser(yard).send(
+        #expect(try await role(of: token, cluster) == "admin")
+        let refusal = try await Browser(cluster).send(
             "POST",
             "/v1/sessions",
             ["token": .string(token)]
@@ -140,42 +142,42 @@ struct `A personal token` {
         #expect(refusal.document["code"] == "personal-token-in-browser")
 
         // The provider lowers the role, so no command of Rota has had the chance to revoke this.
-        let made = try await yard.ask(
+        let made = try await cluster.ask(
             "POST",
             "/v1/tokens?tenant=shop",
             ["name": "ci", "role": "admin"],
             token: token
         )
-        try await provider.signIn(Browser(yard), ["groups": ["ops"]])
-        #expect(try await role(of: made.document.text("token"), yard) == "admin")
+        try await provider.signIn(Browser(cluster), ["groups": ["ops"]])
+        #expect(try await role(of: made.document.text("token"), cluster) == "admin")
         await desk.done("user set ada --revoke-tokens")
-        #expect(try await role(of: made.document.text("token"), yard) == "401")
-        try await yard.end()
+        #expect(try await role(of: made.document.text("token"), cluster) == "401")
+        try await cluster.end()
     }
 
     @Test func `is not given for an expired code, a guessed one, or an old session`() async throws {
-        let yard = try await ClusterYard()
-        let ada = try await Browser(yard, as: ["name": "ada"])
+        let cluster = try await MasterCluster()
+        let ada = try await Browser(cluster, as: ["name": "ada"])
         func age(_ key: String, by change: (Value) -> Value) async throws {
-            let stored = try JSON.parse(try #require(try await yard.store.ledger(key)))
-            try await yard.store.post([.put(key, JSON.bytes(change(stored)))])
+            let stored = try JSON.parse(try #require(try await cluster.store.ledger(key)))
+            try await cluster.store.post([.put(key, JSON.bytes(change(stored)))])
         }
-        let past = Value.of(yard.master.context.clock.now - .seconds(601))
-        let (expired, waiting) = (try await Login(yard), try await Login(yard))
+        let past = Value.of(cluster.master.context.clock.now - .seconds(601))
+        let (expired, waiting) = (try await Login(cluster), try await Login(cluster))
         try await age("local/pending-login/" + expired.begun.text("code").replacing("-", with: ""))
         {
             $0.with(["expires": past])
         }
         #expect(try await [expired.approve(in: ada), expired.check().status] == [401, 401])
 
-        let eve = try await Browser(yard, as: ["name": "eve"])
+        let eve = try await Browser(cluster, as: ["name": "eve"])
         var guesses = 0
         while try await eve.send("GET", "/device?code=BBBBBBBB").status == 401, guesses < 100 {
             guesses += 1
         }
         #expect(guesses < 20)
         var logins = 0
-        while try await Login(yard).begun["secret"] != nil, logins < 100 { logins += 1 }
+        while try await Login(cluster).begun["secret"] != nil, logins < 100 { logins += 1 }
         #expect(logins < 50)
 
         try await age("login/ada") { login in
@@ -185,18 +187,18 @@ struct `A personal token` {
         }
         _ = try await waiting.approve(in: ada)
         #expect(try await waiting.check().document["token"] == .null)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `has at most its user's present role, and ends with the account`() async throws {
-        let yard = try await ClusterYard()
-        let ada = try await Browser(yard, as: ["name": "ada", "role": "editor"], in: "shop")
+        let cluster = try await MasterCluster()
+        let ada = try await Browser(cluster, as: ["name": "ada", "role": "editor"], in: "shop")
         let token = try await ada.personalToken()
         func derive(
             _ body: Value,
             from parent: String
         ) async throws -> (status: Int, document: Value) {
-            try await yard.ask("POST", "/v1/whoami/tokens", body, token: parent)
+            try await cluster.ask("POST", "/v1/whoami/tokens", body, token: parent)
         }
         let limited = try await derive(["role": "operator"], from: token).document.text("token")
         let child = try await derive(["role": "admin"], from: limited).document.text("token")
@@ -204,57 +206,63 @@ struct `A personal token` {
         for (method, path, body): (String, String, Value?) in [
             ("DELETE", "/v1/sessions?all=1", nil), ("PATCH", "/v1/whoami", ["language": "zh"]),
         ] {
-            #expect(try await yard.send(method, path, body, token: limited).status == 403)
+            #expect(try await cluster.send(method, path, body, token: limited).status == 403)
         }
         let leaked = try await derive([:], from: token).document.text("token")
         let kept = try await derive([:], from: leaked).document.text("token")
-        #expect(try await yard.send("DELETE", "/v1/sessions", token: leaked).status == 204)
-        #expect(try await role(of: kept, yard) == "401")
+        #expect(try await cluster.send("DELETE", "/v1/sessions", token: leaked).status == 204)
+        #expect(try await role(of: kept, cluster) == "401")
         for (given, expected): (Value, [String]) in [
             ("admin", ["admin", "operator", "operator"]),
             ("reader", ["reader", "reader", "reader"]),
             (.null, ["none", "none", "none"]),
         ] {
-            _ = try await yard.ask("PATCH", "/v1/users/ada?tenant=shop", ["role": given])
+            _ = try await cluster.ask("PATCH", "/v1/users/ada?tenant=shop", ["role": given])
             var found: [String] = []
-            for held in [token, limited, child] { found.append(try await role(of: held, yard)) }
+            for held in [token, limited, child] { found.append(try await role(of: held, cluster)) }
             #expect(found == expected)
         }
-        _ = try await yard.ask("DELETE", "/v1/users/ada")
-        _ = try await Browser(yard, as: ["name": "ada", "role": "admin"], in: "shop")
-        #expect(try await role(of: token, yard) == "401")
-        try await yard.end()
+        _ = try await cluster.ask("DELETE", "/v1/users/ada")
+        _ = try await Browser(cluster, as: ["name": "ada", "role": "admin"], in: "shop")
+        #expect(try await role(of: token, cluster) == "401")
+        try await cluster.end()
     }
 
     @Test func `ends with its user's sessions, and when the inviting admin could gain by it`()
         async throws
     {
-        let yard = try await ClusterYard()
-        let admin = try await yard.token(tenant: "shop", role: .admin)
-        let ada = Browser(yard)
+        let cluster = try await MasterCluster()
+        let admin = try await cluster.token(tenant: "shop", role: .admin)
+        let ada = Browser(cluster)
         _ = try await ada.accept(
-            yard.ask("POST", "/v1/users", ["name": "ada"], token: admin).document.text("link")
+            cluster.ask("POST", "/v1/users", ["name": "ada"], token: admin).document.text("link")
         )
         let first = try await ada.personalToken()
-        _ = try await yard.ask("DELETE", "/v1/users/ada/sessions")
+        _ = try await cluster.ask("DELETE", "/v1/users/ada/sessions")
         _ = try await ada.signIn("ada")
         let second = try await ada.personalToken()
-        #expect(try await [role(of: first, yard), role(of: second, yard)] == ["401", "reader"])
-        let joined = try await yard.ask("PATCH", "/v1/users/ada?tenant=bank", ["role": "admin"])
+        #expect(
+            try await [role(of: first, cluster), role(of: second, cluster)] == ["401", "reader"]
+        )
+        let joined = try await cluster.ask("PATCH", "/v1/users/ada?tenant=bank", ["role": "admin"])
         #expect(joined.document.texts("ended").contains("tokens"))
-        #expect(try await role(of: second, yard) == "401")
-        try await yard.end()
+        #expect(try await role(of: second, cluster) == "401")
+        try await cluster.end()
     }
 
     @Test func `leaves the tokens of services, which are listed when a role is lowered`()
         async throws
     {
         try await Desk.with { desk in
-            let yard = desk.yard
-            let lead = try await Browser(yard, as: ["name": "lead", "role": "admin"], in: "shop")
-                .personalToken()
+            let cluster = desk.cluster
+            let lead = try await Browser(
+                cluster,
+                as: ["name": "lead", "role": "admin"],
+                in: "shop"
+            )
+            .personalToken()
             func create(_ name: Value, with token: String) async throws -> String {
-                let made = try await yard.ask(
+                let made = try await cluster.ask(
                     "POST",
                     "/v1/tokens",
                     ["name": name, "role": "admin"],
@@ -275,41 +283,48 @@ struct `A personal token` {
                     "\(change)"
                 )
             }
-            #expect(try await role(of: indirect, yard) == "admin")
-            let admin = try await yard.token(tenant: "shop", role: .admin)
-            let removal = try await yard.ask(
+            #expect(try await role(of: indirect, cluster) == "admin")
+            let admin = try await cluster.token(tenant: "shop", role: .admin)
+            let removal = try await cluster.ask(
                 "DELETE",
                 "/v1/users/lead?revoke_tokens=1",
                 token: admin
             )
             #expect(removal.document.items("tokens").count == 2)
             #expect(
-                try await [role(of: direct, yard), role(of: indirect, yard)] == ["401", "401"]
+                try await [role(of: direct, cluster), role(of: indirect, cluster)] == [
+                    "401", "401",
+                ]
             )
 
             await desk.done("user set lead --tenant shop --role admin")
             let again = try await create("again", with: lead)
             await desk.done("user set lead --tenant shop --role editor --revoke-tokens")
-            #expect(try await [role(of: again, yard), role(of: lead, yard)] == ["401", "editor"])
+            #expect(
+                try await [role(of: again, cluster), role(of: lead, cluster)] == ["401", "editor"]
+            )
         }
     }
 
     @Test func `of a user who is limited to an app is stored where earlier releases see no role`()
         async throws
     {
-        let yard = try await ClusterYard()
-        _ = try await yard.ask(
+        let cluster = try await MasterCluster()
+        _ = try await cluster.ask(
             "POST",
             "/v1/users",
             ["name": "ada", "role": "operator", "app": "billing"]
         )
-        let stored = try JSON.parse(try #require(try await yard.store.ledger("user/ada")))
+        let stored = try JSON.parse(try #require(try await cluster.store.ledger("user/ada")))
         #expect(stored["roles"] == [:] && stored["limited"]?["default"]?["app"] == "billing")
         for wrong: Value in [
             ["cluster_role": "reader"], ["role": .null, "app": "billing"], ["app": "A B"],
         ] {
-            #expect(try await yard.ask("PATCH", "/v1/users/ada", wrong).status == 422, "\(wrong)")
+            #expect(
+                try await cluster.ask("PATCH", "/v1/users/ada", wrong).status == 422,
+                "\(wrong)"
+            )
         }
-        try await yard.end()
+        try await cluster.end()
     }
 }

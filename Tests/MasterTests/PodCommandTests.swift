@@ -19,7 +19,7 @@ import Vocabulary
         """
 
     private func desk(importing options: String) async throws -> Desk {
-        let desk = try await Desk(at: ClusterYard())
+        let desk = try await Desk(at: MasterCluster())
         let folder = try TestFolder()
         let path = try folder.write(Self.cronJob, to: "a.yaml")
         #expect(
@@ -34,7 +34,7 @@ import Vocabulary
     /// Starts the job, and has its node leave.
     private func leavePod(_ desk: Desk) async throws -> (TestRuns, Grant) {
         await desk.done("job run a")
-        let runs = try await TestRuns(desk.yard)
+        let runs = try await TestRuns(desk.cluster)
         let run = try #require(try await runs.take().first)
         try await runs.finish([run], as: .returned)
         return (runs, run)
@@ -49,7 +49,7 @@ import Vocabulary
                 expected, expected,
             ]
         )
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `is imported as a Pod, which refuses what it cannot obey`() async throws {
@@ -62,7 +62,7 @@ import Vocabulary
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
             "pod.spec.containers[0].image=b": "whole list", "pod.namespace=../a": "a name of",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `shows a Pod that nobody watches, and kills it by its first run`() async throws {
@@ -73,39 +73,39 @@ import Vocabulary
             #expect(await desk.rota(line).output.contains("its Pod goes on"), "\(line)")
         }
         let next = RunID("7" + first.run.text.dropFirst())
-        _ = try await desk.yard.store.applyFlowOrder(
+        _ = try await desk.cluster.store.applyFlowOrder(
             .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
             posting: []
         )
         await desk.done("kill \(first.run) --yes")
-        #expect(try await desk.yard.store.run(next)?.kill != nil)
-        try await desk.yard.end()
+        #expect(try await desk.cluster.store.run(next)?.kill != nil)
+        try await desk.cluster.end()
     }
 
     @Test(arguments: [(0, RunState.open), (31, .lost)])
     func `gives such a Pod up at a second kill`(seconds: Int, state: RunState) async throws {
         let desk = try await desk(importing: "--cluster prod")
         let (_, grant) = try await leavePod(desk)
-        let time = try #require(try await desk.yard.store.run(grant.run)).claimedAt.advanced(
+        let time = try #require(try await desk.cluster.store.run(grant.run)).claimedAt.advanced(
             by: .seconds(-seconds)
         )
-        _ = try await desk.yard.store.kill(
+        _ = try await desk.cluster.store.kill(
             KillOrder(run: grant.run, author: "li", grace: nil, requestedAt: time)
         )
         await desk.done("kill \(grant.run) --yes")
-        #expect(try await desk.yard.store.run(grant.run)?.state == state)
-        try await desk.yard.end()
+        #expect(try await desk.cluster.store.run(grant.run)?.state == state)
+        try await desk.cluster.end()
     }
 
     @Test(arguments: [(5, 0), (61, 1)])
     func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
         let desk = try await desk(importing: "--cluster prod")
-        let run = try #require(try await desk.yard.store.run(leavePod(desk).1.run))
+        let run = try #require(try await desk.cluster.store.run(leavePod(desk).1.run))
         let now = try #require(run.values.pod?.unwatchedSince).advanced(by: .seconds(seconds))
         var alerts = AlertMachine([])
         alerts.record(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
         #expect(alerts.incidents.count == count)
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 
     @Test func `gets advice that fits an image`() {
@@ -118,6 +118,6 @@ import Vocabulary
         _ = try await leavePod(desk)
         await desk.done("job rm a --yes")
         #expect(await desk.rota("tenant rm default --yes").errors.contains("runs in progress"))
-        try await desk.yard.end()
+        try await desk.cluster.end()
     }
 }

@@ -10,15 +10,15 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `What is accepted` {
     @Test func `can be read back, or is refused with its place`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
         let reason = String(repeating: "x", count: 1_100)
-        let refused = try await yard.ask("POST", "/v1/jobs/a:pause", ["reason": .string(reason)])
+        let refused = try await cluster.ask("POST", "/v1/jobs/a:pause", ["reason": .string(reason)])
         #expect(refused.status == 422)
         #expect(refused.document["errors"]?.array?.first?["pointer"] == "#/reason")
-        #expect(try await yard.names() == ["a"])
-        #expect(try await yard.ask("GET", "/v1/jobs/a").document["version"] == 1)
-        try await yard.end()
+        #expect(try await cluster.names() == ["a"])
+        #expect(try await cluster.ask("GET", "/v1/jobs/a").document["version"] == 1)
+        try await cluster.end()
     }
 
     @Test(
@@ -33,7 +33,7 @@ struct `What is accepted` {
     }
 
     /// As an older release has left it, or a newer one writes it.
-    private func spoil(_ yard: ClusterYard, _ name: String, _ body: String) async throws {
+    private func spoil(_ cluster: MasterCluster, _ name: String, _ body: String) async throws {
         let spec = JobSpec(task: .shell(ShellTask(command: "true")))
         let edit = ObjectEdit(
             key: ObjectKey(tenant: "default", kind: .job, name: name),
@@ -41,61 +41,61 @@ struct `What is accepted` {
             uid: UID(name),
             change: .put(body: Array(body.utf8), policy: ClaimPolicy(Job(spec: spec)))
         )
-        _ = try await yard.store.commit([edit], id: RequestID(name), author: "li")
-        try await requireEventually { try await yard.names().contains(name) }
+        _ = try await cluster.store.commit([edit], id: RequestID(name), author: "li")
+        try await requireEventually { try await cluster.names().contains(name) }
     }
 
     @Test func `and cannot be read all the same spoils itself only`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("sound")
+        let cluster = try await MasterCluster()
+        try await cluster.make("sound")
         let reason = String(repeating: "x", count: 1_100)
         let long = #"{"pause":{"reason":"\#(reason)","since":"2026-01-01T00:00:00Z"},"#
         for name in ["long", "gone"] {
-            try await spoil(yard, name, long + #""spec":{"shell":"echo old"}}"#)
+            try await spoil(cluster, name, long + #""spec":{"shell":"echo old"}}"#)
         }
-        try await spoil(yard, "newer", #"{"spec":{"shell":"true","later":[1]}}"#)
-        let items = try await yard.ask("GET", "/v1/jobs").document["items"]?.array ?? []
+        try await spoil(cluster, "newer", #"{"spec":{"shell":"true","later":[1]}}"#)
+        let items = try await cluster.ask("GET", "/v1/jobs").document["items"]?.array ?? []
         #expect(items.map { $0["name"] } == ["gone", "long", "newer", "sound"])
         #expect(items.map { $0["unreadable"] != nil } == [true, true, true, false])
         #expect(items[1]["spec"]?["shell"] == "echo old")
-        let attention = try await yard.ask("GET", "/v1/cluster").document["attention"]?.array
+        let attention = try await cluster.ask("GET", "/v1/cluster").document["attention"]?.array
         #expect(attention?.map { $0["job"] } == ["gone", "long", "newer"])
         // It can be paused and resumed, and nothing is lost that only others understand.
-        let paused = try await yard.ask("POST", "/v1/jobs/newer:pause", ["reason": "moving"])
+        let paused = try await cluster.ask("POST", "/v1/jobs/newer:pause", ["reason": "moving"])
         #expect(paused.status == 200 && paused.document["spec"]?["later"] == [1])
         #expect(paused.document["status"]?["paused"]?["reason"] == "moving")
-        #expect(try await yard.ask("POST", "/v1/jobs/long:resume").status == 200)
-        #expect(try await yard.ask("GET", "/v1/jobs/long").document["unreadable"] == nil)
+        #expect(try await cluster.ask("POST", "/v1/jobs/long:resume").status == 200)
+        #expect(try await cluster.ask("GET", "/v1/jobs/long").document["unreadable"] == nil)
         // It can be replaced and deleted.
         let any = ["If-Match": "*"]
         let spec: Value = ["spec": ["shell": "echo new"]]
-        #expect(try await yard.ask("PUT", "/v1/jobs/newer", spec, headers: any).status == 200)
-        #expect(try await yard.ask("DELETE", "/v1/jobs/gone", headers: any).status == 200)
-        let after = try await yard.ask("GET", "/v1/jobs").document["items"]?.array ?? []
+        #expect(try await cluster.ask("PUT", "/v1/jobs/newer", spec, headers: any).status == 200)
+        #expect(try await cluster.ask("DELETE", "/v1/jobs/gone", headers: any).status == 200)
+        let after = try await cluster.ask("GET", "/v1/jobs").document["items"]?.array ?? []
         #expect(after.map { $0["name"] } == ["long", "newer", "sound"])
         #expect(after.allSatisfy { $0["unreadable"] == nil })
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test(arguments: ["a/../keep", "a//b", "a/.", "a/", "../a", "", "A"])
     func `has a name that nobody on the way changes`(name: String) async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let body: Value = ["name": .string(name), "spec": ["shell": "true"]]
-        #expect(try await yard.ask("POST", "/v1/jobs", body).status == 422)
-        let applied = try await yard.ask("POST", "/v1/apply", ["items": [body]])
+        #expect(try await cluster.ask("POST", "/v1/jobs", body).status == 422)
+        let applied = try await cluster.ask("POST", "/v1/apply", ["items": [body]])
         #expect(applied.status == 422)
         #expect(applied.document["errors"]?.array?.first?["pointer"] == "#/items/0/name")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `under an older rule for names can be read, changed and deleted`() async throws {
-        let yard = try await ClusterYard()
-        try await spoil(yard, "a/../keep", #"{"spec":{"shell":"true"}}"#)
+        let cluster = try await MasterCluster()
+        try await spoil(cluster, "a/../keep", #"{"spec":{"shell":"true"}}"#)
         let (path, any) = ("/v1/jobs/a%2F..%2Fkeep", ["If-Match": "*"])
         let spec: Value = ["spec": ["shell": "false"]]
-        #expect(try await yard.ask("PUT", path, spec, headers: any).status == 200)
-        #expect(try await yard.ask("DELETE", path, headers: any).status == 200)
-        #expect(try await yard.names() == [])
-        try await yard.end()
+        #expect(try await cluster.ask("PUT", path, spec, headers: any).status == 200)
+        #expect(try await cluster.ask("DELETE", path, headers: any).status == 200)
+        #expect(try await cluster.names() == [])
+        try await cluster.end()
     }
 }

@@ -7,23 +7,23 @@ import Vocabulary
 @Suite(.tags(.integration), .serialized)
 struct `A master's reasons` {
     @Test func `stand beside the sentence of a refusal`() async throws {
-        let yard = try await ClusterYard()
-        _ = try await yard.make("report")
-        let refusal = try await yard.ask("GET", "/v1/jobs/reprot").document
+        let cluster = try await MasterCluster()
+        _ = try await cluster.make("report")
+        let refusal = try await cluster.ask("GET", "/v1/jobs/reprot").document
         #expect(refusal["detail"] == "There is no job reprot in tenant default.")
         #expect(refusal["code"] == "no-such-object")
         let values: Value = [
             "kind": "job", "name": "reprot", "tenant": "default", "near": "report",
         ]
         #expect(refusal["values"] == values)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `stay with each fault of a manifest`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let spec: Value = ["shell": "true", "timeout": true, "shedule": "@daily"]
         let body: Value = ["items": [["name": "a", "spec": spec], ["name": "b", "spec": [:]]]]
-        let refusal = try await yard.ask("POST", "/v1/apply", body).document
+        let refusal = try await cluster.ask("POST", "/v1/apply", body).document
         #expect(refusal["code"] == "nothing-applied")
         #expect(refusal["values"]?["count"] == 3)
         let faults = refusal.items("errors")
@@ -31,33 +31,34 @@ struct `A master's reasons` {
             faults.map { $0.text("code") } == ["unknown-field", "wrong-value", "job-without-task"]
         )
         #expect(faults.first?["values"]?["near"] == "schedule")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `tell a job's status and its verdict`() async throws {
-        let yard = try await ClusterYard()
-        let job = try await yard.make("beat", ["ping": ["period": "1h"]])
+        let cluster = try await MasterCluster()
+        let job = try await cluster.make("beat", ["ping": ["period": "1h"]])
         #expect(job["status"]?["words_coded"]?["values"] == ["period": "1h"])
         #expect(job.text(at: "status.warnings_coded.0.code") == "ping-without-uuid")
-        _ = try await yard.make("daily", ["shell": "true", "schedule": "0 3 * * *"])
-        let why = try await yard.ask("GET", "/v1/jobs/daily/why?at=2020-01-01T03:00:00Z").document
+        _ = try await cluster.make("daily", ["shell": "true", "schedule": "0 3 * * *"])
+        let why = try await cluster.ask("GET", "/v1/jobs/daily/why?at=2020-01-01T03:00:00Z")
+            .document
         #expect(why.items("text_coded").map { $0.text("topic") } == ["due", "not-run", "next"])
         #expect(why.text(at: "text_coded.0.reason.values.at") == "2020-01-01T03:00:00Z")
         #expect(why.text(at: "text_coded.1.reason.code") == "job-made-later")
         #expect(why.text(at: "mend_coded.0.action") == "backfill")
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `tell what needs somebody`() async throws {
-        let yard = try await ClusterYard()
-        let runs = try await TestRuns(yard)
-        let job = try await yard.make("nightly")
+        let cluster = try await MasterCluster()
+        let runs = try await TestRuns(cluster)
+        let job = try await cluster.make("nightly")
         try await runs.finish(try await runs.start(job), as: .failed)
-        let list = try await yard.ask("GET", "/v1/attention").document
+        let list = try await cluster.ask("GET", "/v1/attention").document
         let item = try #require(list.items("items").first { $0["kind"] == "failing" })
         #expect(item.text(at: "what_coded.code") == "job-failing")
         #expect(item["what_coded"]?["text"] == item["what"])
         #expect(item.text(at: "what_coded.values.at") == item.text(at: "last.finished"))
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -20,10 +20,10 @@ struct ChainDesk {
     {
         try await Desk.with(store) { desk in
             await desk.done("job add extract --schedule '0 2 * * *' --shell true")
-            try await desk.yard.put("load", ["after": "extract", "shell": "true"])
-            try await desk.yard.put("report", ["after": "load", "shell": "true"])
+            try await desk.cluster.put("load", ["after": "extract", "shell": "true"])
+            try await desk.cluster.put("report", ["after": "load", "shell": "true"])
             try await work(
-                Self(desk: desk, runs: try await TestRuns(desk.yard, boot: BootIdentity.current))
+                Self(desk: desk, runs: try await TestRuns(desk.cluster, boot: BootIdentity.current))
             )
         }
     }
@@ -48,7 +48,7 @@ struct ChainDesk {
     }
 }
 
-extension ClusterYard {
+extension MasterCluster {
     /// Makes or replaces a job.
     func put(_ name: String, _ spec: Value) async throws {
         let items: Value = ["items": [["name": .string(name), "spec": spec]]]
@@ -61,7 +61,7 @@ extension ClusterYard {
     @Test func `keeps the instant and the parameters of a job without a chain`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
-            try await desk.yard.put("close", ["shell": "true", "parameters": ["day": [:]]])
+            try await desk.cluster.put("close", ["shell": "true", "parameters": ["day": [:]]])
             await desk.done("job run close -p day=monday")
             let first = try await chain.pass(.failed)[0]
             await desk.done("run retry close")
@@ -77,7 +77,7 @@ extension ClusterYard {
     @Test func `leaves no run beside a job that it has not reached`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
-            try await desk.yard.put("report", ["after": ["load": "failed"], "shell": "true"])
+            try await desk.cluster.put("report", ["after": ["load": "failed"], "shell": "true"])
             await desk.done("job run extract")
             try await chain.pass(.succeeded, .failed, .succeeded)
             await desk.done("run retry load")
@@ -150,7 +150,7 @@ extension ClusterYard {
     @Test func `gives no approval`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
-            try await desk.yard.put("load", ["after": "extract", "approval": [:]])
+            try await desk.cluster.put("load", ["after": "extract", "approval": [:]])
             await desk.done("job run extract")
             try await chain.pass(.succeeded, .failed)
             #expect(await desk.rota("run mark load succeeded").code != .done)
@@ -194,7 +194,7 @@ extension ClusterYard {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done(line)
-            try await desk.yard.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
+            try await desk.cluster.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
             try await chain.pass(.succeeded)
             let why = await desk.done("why alarm --at 2020-01-01T02:00:00Z").output
             #expect(why.contains("this job requires failed") && !why.contains("edited"), "\(why)")
@@ -203,7 +203,7 @@ extension ClusterYard {
 
     @Test func `let instants run side by side only if they are told to`() async throws {
         try await ChainDesk.with { chain in
-            try await chain.desk.yard.put(
+            try await chain.desk.cluster.put(
                 "extract",
                 ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
             )
@@ -239,7 +239,7 @@ extension ClusterYard {
             try await chain.pass(.succeeded, .failed)
             async let waited = desk.rota("run retry load --graph --wait")
             try await requireEventually {
-                try await !desk.yard.store.dueStarts(perJob: 9).isEmpty
+                try await !desk.cluster.store.dueStarts(perJob: 9).isEmpty
             }
             try await chain.pass(.succeeded)
             #expect(await waited.code == .runFailed)
@@ -289,7 +289,7 @@ extension ClusterYard {
             }
             for _ in 1...2 {
                 try await requireEventually {
-                    try await !desk.yard.store.dueStarts(perJob: 9).isEmpty
+                    try await !desk.cluster.store.dueStarts(perJob: 9).isEmpty
                 }
                 try await chain.pass(.succeeded)
             }
@@ -325,11 +325,11 @@ extension ClusterYard {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job set extract schedule=@hourly")
-            let now = desk.yard.master.context.clock.now
+            let now = desk.cluster.master.context.clock.now
             let day = Instant(unixSeconds: (now.unixSeconds / 86_400 + 2) * 86_400)
             let start = day.advanced(by: .seconds(5 * 3_600))
             await desk.done("job pause extract --from \(start) --for 2h")
-            let load = try await desk.yard.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
+            let load = try await desk.cluster.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
                 .document
             #expect(load.each("starts") == [22], "\(load)")
         }
@@ -349,7 +349,7 @@ extension ClusterYard {
     @Test func `show parts as one instant, and lead to the one that failed`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
-            try await desk.yard.put("thumbs", ["shell": "true", "shards": 4])
+            try await desk.cluster.put("thumbs", ["shell": "true", "shards": 4])
             await desk.done("job run thumbs")
             _ = try await chain.runs.take()
             let parts = try await chain.runs.take().sorted { $0.run < $1.run }
@@ -369,7 +369,10 @@ extension ClusterYard {
     @Test func `show an approval as such, and scripts as running`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
-            try await desk.yard.put("gate", ["approval": ["by": ["ada"]], "description": "Ship?"])
+            try await desk.cluster.put(
+                "gate",
+                ["approval": ["by": ["ada"]], "description": "Ship?"]
+            )
             await desk.done("job run gate")
             #expect(try await chain.runs.take().count == 1)
             for line in [

@@ -29,7 +29,7 @@ extension ChainDesk {
         try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             try await chain.backfillSync("keep.runs=1")
-            _ = try await desk.yard.store.prune(StoreRetention())
+            _ = try await desk.cluster.store.prune(StoreRetention())
             await desk.done("job set sync keep.runs=50")
             let why = await desk.done("why sync --at 2020-01-01T06:00:00Z -o json")
             #expect(why.document["verdict"] == "pruned" && why.output.contains("--again"))
@@ -45,7 +45,7 @@ extension ChainDesk {
         try await ChainDesk.with(store) { chain in
             try await chain.backfillSync("keep.runs=40")
             await chain.desk.done("job set sync keep.runs=1")
-            _ = try await chain.desk.yard.store.prune(StoreRetention())
+            _ = try await chain.desk.cluster.store.prune(StoreRetention())
             await chain.desk.done("job set sync keep.runs=50")
             #expect(await chain.desk.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
@@ -57,12 +57,15 @@ extension ChainDesk {
         try await ChainDesk.with(store) { chain in
             await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
             await chain.desk.done(line)
-            let store = chain.desk.yard.store
+            let store = chain.desk.cluster.store
             for start in try await store.pendingStarts(.tenant(nil), limit: 9).pendingStarts {
                 _ = try await store.cancel(start.id, of: start.key.job, by: "ann")
             }
             // What an acceptance leaves behind; a real one would end the master too.
-            let note = HistoryAcceptance(ofEpoch: 1, at: chain.desk.yard.master.context.clock.now)
+            let note = HistoryAcceptance(
+                ofEpoch: 1,
+                at: chain.desk.cluster.master.context.clock.now
+            )
             try await store.post([.put(HistoryAcceptance.key, note.bytes)])
             #expect(await chain.desk.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
@@ -110,7 +113,7 @@ extension ChainDesk {
     func `says that the end of a precondition is not known`(_ store: YardStore) async throws {
         try await ChainDesk.with(store) { chain in
             let spec: Value = ["schedule": "0 9 * * *", "after": "extract", "shell": "true"]
-            try await chain.desk.yard.put("pay", spec)
+            try await chain.desk.cluster.put("pay", spec)
             await chain.desk.done("job backfill pay \(ChainDesk.days)")
             #expect(try await chain.runs.take() == [])
             let why = await chain.desk.done("why pay --at 2020-01-01T09:00:00Z").output
@@ -146,8 +149,8 @@ extension ChainDesk {
             await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             let runs = try await chain.pass(.succeeded, .failed, .succeeded, .failed)
             // A backup has the runs, and no steps.
-            let steps = try await desk.yard.store.ledger(under: "local/flow/")
-            try await desk.yard.store.post(steps.map { .remove($0.key) })
+            let steps = try await desk.cluster.store.ledger(under: "local/flow/")
+            try await desk.cluster.store.post(steps.map { .remove($0.key) })
             let old = runs[1]
             for line in [
                 "retry \(old) --graph --plan", "retry \(old)", "retry \(old) --graph",
@@ -176,7 +179,7 @@ extension ChainDesk {
             #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
             #expect(!advice.contains("--continue"))
             await desk.done("job set extract keep.runs=1")
-            _ = try await desk.yard.store.prune(StoreRetention())
+            _ = try await desk.cluster.store.prune(StoreRetention())
             let later = await desk.done("job resume report").errors
             #expect(later.contains("rota job backfill extract --from 2020-01-01T02"), "\(later)")
         }

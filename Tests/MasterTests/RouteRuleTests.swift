@@ -194,7 +194,7 @@ extension Conditions {
         do {
             return try expectation.edit(of: key, on: present)
         } catch {
-            throw error.naming(headersFor: key)
+            throw error.problem.naming(headersFor: key)
         }
     }
 

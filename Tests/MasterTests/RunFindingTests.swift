@@ -12,7 +12,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
                 try await desk.save("job", name, plain)
             }
-            _ = try await TestRuns(desk.yard).start(desk.yard.make("etl/0", tenant: "shop"))
+            _ = try await TestRuns(desk.cluster).start(desk.cluster.make("etl/0", tenant: "shop"))
             let wanted =
                 try await desk.runs(3, of: "etl/0", ending: .succeeded)
                 + desk.runs(2, of: "etl/1", ending: .failed)
@@ -40,7 +40,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     ) async throws {
         try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
-            _ = try await TestRuns(desk.yard).start(desk.yard.make("a", tenant: "shop"))
+            _ = try await TestRuns(desk.cluster).start(desk.cluster.make("a", tenant: "shop"))
             let ids = try await desk.runs(205, of: "a", ending: .failed)
             let page = try await desk.get("runs:search?q=x")
             #expect(page["searched"] == 200 && page["unread"] == 200)
@@ -53,7 +53,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                 await desk.done("run search x --state lost").errors
                     == "Searched 0 runs: found in 0.\nThe runs of timers are not searched.\n"
             )
-            #expect(try await desk.yard.ask("GET", "/v1/runs:search?q=").status == 400)
+            #expect(try await desk.cluster.ask("GET", "/v1/runs:search?q=").status == 400)
         }
     }
 }
@@ -103,7 +103,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let own = try await desk.runs(2, of: "bill/a", ending: .succeeded)[1]
             let foreign = try await desk.runs(2, of: "shop/a", ending: .succeeded)[1]
             let before = try await desk.get("runs/\(own)/diff")
-            try await desk.yard.make("a", tenant: "shop")
+            try await desk.cluster.make("a", tenant: "shop")
             try await desk.save("secret", "db", ["value": "their-value"], in: "shop")
             #expect(try await desk.get("runs/\(own)/diff") == before)
             try await desk.save("secret", "db", ["value": "our-new-value"])
@@ -114,7 +114,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                 ("\(own)/diff", 200), ("\(foreign)/diff", 404),
                 ("\(own)/diff?with=\(foreign)", 404),
             ] {
-                let response = try await desk.yard.ask(
+                let response = try await desk.cluster.ask(
                     "GET",
                     "/v1/runs/\(path)",
                     token: String(token)
@@ -129,9 +129,9 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     func `is to the same part`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             try await desk.save("job", "a", ["shell": "true", "shards": 3])
-            let node = try await TestRuns(desk.yard)
+            let node = try await TestRuns(desk.cluster)
             for state in [RunState.succeeded, .failed] {
-                _ = try await desk.yard.ask("POST", "/v1/jobs/a/runs")
+                _ = try await desk.cluster.ask("POST", "/v1/jobs/a/runs")
                 for _ in 0..<2 { try await node.finish(node.take(), as: state) }
             }
             let failed = try await desk.get("runs?state=failed")["items"]?.array ?? []
@@ -150,10 +150,10 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         _ store: YardStore
     ) async throws {
         try await Desk.with(store) { desk in
-            let node = try await TestRuns(desk.yard)
+            let node = try await TestRuns(desk.cluster)
             for (count, state) in [(2, RunState.succeeded), (3, .failed)] {
                 try await desk.save("job", "a", ["shell": "true", "shards": .of(count)])
-                _ = try await desk.yard.ask("POST", "/v1/jobs/a/runs")
+                _ = try await desk.cluster.ask("POST", "/v1/jobs/a/runs")
                 for _ in 0..<2 { try await node.finish(node.take(), as: state) }
             }
             var others: [String: String] = [:]
@@ -194,11 +194,11 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let text = await desk.done("run diff a").output
             #expect(text.contains("ping") && !text.contains(uuid.prefix(8)))
             for (name, tenant, status) in [("b", "default", 400), ("a", "shop", 404)] {
-                let other = try await TestRuns(desk.yard).start(
-                    desk.yard.make(name, tenant: tenant)
+                let other = try await TestRuns(desk.cluster).start(
+                    desk.cluster.make(name, tenant: tenant)
                 )
                 #expect(
-                    try await desk.yard.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
+                    try await desk.cluster.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
                         .status == status
                 )
             }
@@ -229,7 +229,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             await desk.done("job rm a --yes")
             #expect(await desk.done("job stats a").output.contains("3, of which"))
             #expect(await desk.rota("job stats b").code == .notFound)
-            #expect(try await desk.yard.ask("GET", "/v1/jobs/a/stats?days=91").status == 400)
+            #expect(try await desk.cluster.ask("GET", "/v1/jobs/a/stats?days=91").status == 400)
         }
     }
 }

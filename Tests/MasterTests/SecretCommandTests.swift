@@ -17,8 +17,8 @@ import Vocabulary
 
     private func value(_ desk: Desk) async -> String? {
         let key = ObjectKey(tenant: "default", kind: .secret, name: "db")
-        let vault = desk.yard.master.context.keys.keys.ring.vault
-        let record = try? await desk.yard.store.object(key)
+        let vault = desk.cluster.master.context.keys.keys.ring.vault
+        let record = try? await desk.cluster.store.object(key)
         return record.flatMap { EncryptedValues(of: $0).decrypted(by: vault)?["value"]?.string }
     }
 
@@ -113,7 +113,7 @@ import Vocabulary
         try await Desk.with { desk in
             let body: Value = ["items": [["kind": "secret", "name": "db", "spec": ["value": "a"]]]]
             for key in ["k1", "k2", "k2"] {
-                let answer = try await desk.yard.ask(
+                let answer = try await desk.cluster.ask(
                     "POST",
                     "/v1/apply",
                     body,
@@ -121,7 +121,7 @@ import Vocabulary
                 )
                 #expect(answer.status == 200)
             }
-            let kept = try await desk.yard.store.ledger(
+            let kept = try await desk.cluster.store.ledger(
                 in: LedgerRange(under: "local/request/"),
                 limit: 9
             )

@@ -10,15 +10,15 @@ import Vocabulary
 
 /// A master's router with 16 places for requests: 8 for a tenant and 4 for a caller.
 private struct SmallMaster {
-    let yard: ClusterYard
+    let cluster: MasterCluster
     private let shares = ConnectionShares(connections: 64)
     private let router: Router
     /// They stand for requests that are under way.
     var held: [ConnectionShares.Slot] = []
 
     init() async throws {
-        yard = try await ClusterYard(compat: [.dkron, .ping])
-        router = MasterAPI.router(yard.master.context, shares: shares)
+        cluster = try await MasterCluster(compat: [.dkron, .ping])
+        router = MasterAPI.router(cluster.master.context, shares: shares)
     }
 
     mutating func useUpShare(of party: ShareParty) {
@@ -41,8 +41,8 @@ struct `The shares of a master` {
         var master = try await SmallMaster()
         var paths: [String: [String]] = [:]
         for (tenant, uuid) in Self.uuids {
-            try await master.yard.make("beat", ["ping": ["uuid": .string(uuid)]], tenant: tenant)
-            let key = try await master.yard.token(tenant: tenant, role: .operator)
+            try await master.cluster.make("beat", ["ping": ["uuid": .string(uuid)]], tenant: tenant)
+            let key = try await master.cluster.token(tenant: tenant, role: .operator)
             paths[tenant] = ["/compat/dkron/\(key)/v1/jobs", "/ping/\(key)/beat", "/ping/\(uuid)"]
         }
         for name in ["a", "b", "c", "d"] {
@@ -56,19 +56,19 @@ struct `The shares of a master` {
         }
         master.held = []
         for path in try #require(paths["shop"]) { #expect(await master.status(path) == 200) }
-        try await master.yard.end()
+        try await master.cluster.end()
     }
 
     @Test func `refuse a flood of one job's pings, and take those of the next`() async throws {
         var master = try await SmallMaster()
         for (name, uuid) in Self.uuids {
-            try await master.yard.make(name, ["ping": ["uuid": .string(uuid)]], tenant: "lab")
+            try await master.cluster.make(name, ["ping": ["uuid": .string(uuid)]], tenant: "lab")
         }
         master.useUpShare(of: .pings(job: ObjectKey(tenant: "lab", kind: .job, name: "shop")))
         for (name, uuid) in Self.uuids {
             #expect(await master.status("/ping/\(uuid)") == (name == "shop" ? 429 : 200))
         }
-        try await master.yard.end()
+        try await master.cluster.end()
     }
 
     @Test func `count callers without a token by their address`() async throws {
@@ -82,13 +82,13 @@ struct `The shares of a master` {
         for path in ["/v1/sessions", "/v1/messages/1/receipts/2", "/v1/cluster/members:join"] {
             #expect(await master.status(path, "POST") == 429, "\(path)")
         }
-        try await master.yard.end()
+        try await master.cluster.end()
     }
 
     @Test func `leave health, the console's files and tokens to a crowd's neighbours`() async throws
     {
         var master = try await SmallMaster()
-        let key = try await master.yard.token(tenant: "bank", role: .reader)
+        let key = try await master.cluster.token(tenant: "bank", role: .reader)
         for address in 0..<20 { master.useUpShare(of: .anonymous(address: "\(address)")) }
         #expect(master.held.count == 8)
         #expect(await master.status("/sign-in") == 429)
@@ -99,6 +99,6 @@ struct `The shares of a master` {
         for path in paths { #expect(await master.status(path) == 200, "\(path)") }
         master.useUpShare(of: .probe(address: "a"))
         #expect(await master.status("/readyz") == 429)
-        try await master.yard.end()
+        try await master.cluster.end()
     }
 }

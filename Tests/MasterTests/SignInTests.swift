@@ -11,9 +11,11 @@ import Vocabulary
 @Suite(.tags(.integration))
 struct `Signing in` {
     @Test func `begins with one link that works once`() async throws {
-        let yard = try await ClusterYard()
-        let (browser, link) = (Browser(yard), try #require(await yard.master.createFirstUser()))
-        #expect(await yard.master.createFirstUser() == nil)
+        let cluster = try await MasterCluster()
+        let (browser, link) = (
+            Browser(cluster), try #require(await cluster.master.createFirstUser())
+        )
+        #expect(await cluster.master.createFirstUser() == nil)
         #expect(try await browser.signIn("admin", "").status == 401)
         #expect(try await browser.send("GET", "/").header("location") == "/sign-in")
         #expect(try await browser.send("GET", link).text.contains("Welcome, admin"))
@@ -25,44 +27,44 @@ struct `Signing in` {
         )
         #expect(try await browser.send("GET", "/v1/whoami").document["cluster_role"] == "admin")
         #expect(try await browser.send("GET", "/").text.contains("main.js"))
-        #expect(try await Browser(yard).accept(link).status == 401)
+        #expect(try await Browser(cluster).accept(link).status == 401)
         #expect(
-            try await Browser(yard).send(
+            try await Browser(cluster).send(
                 "POST",
                 "/v1/sessions",
                 ["name": "Admin", "password": .string(Browser.password)]
             ).status == 201
         )
         let stored = String(
-            decoding: try await yard.store.ledger(under: "").flatMap(\.value),
+            decoding: try await cluster.store.ledger(under: "").flatMap(\.value),
             as: UTF8.self
         )
         #expect(
             stored.contains("$argon2id$") && !stored.contains("horse") && !stored.contains("admin~")
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `is slowed by wrong passwords, and not stopped`() async throws {
-        let yard = try await ClusterYard()
-        let browser = try await Browser(yard, as: ["name": "ada"])
+        let cluster = try await MasterCluster()
+        let browser = try await Browser(cluster, as: ["name": "ada"])
         let stranger = try await browser.signIn("\"><script>")
         #expect(stranger.status == 401 && !stranger.text.contains("<script>"))
         try await requireEventually {
-            try await Browser(yard).signIn("ada", "wrong").header("retry-after") != nil
+            try await Browser(cluster).signIn("ada", "wrong").header("retry-after") != nil
         }
-        try await requireEventually { try await Browser(yard).signIn("ada").status == 303 }
+        try await requireEventually { try await Browser(cluster).signIn("ada").status == 303 }
         #expect(
-            Set(try await yard.ask("GET", "/v1/audit?action=session.refuse").document.each("by"))
+            Set(try await cluster.ask("GET", "/v1/audit?action=session.refuse").document.each("by"))
                 == ["ada", "(unknown)"]
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `lets no other site act by the cookie`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("a")
-        let browser = try await Browser(yard, as: ["name": "ada", "role": "operator"])
+        let cluster = try await MasterCluster()
+        try await cluster.make("a")
+        let browser = try await Browser(cluster, as: ["name": "ada", "role": "operator"])
         let own = browser.headers["Origin"]
         let cases: [(String?, String?, Int)] = [
             ("cross-site", "https://evil.example", 403), ("same-site", "http://127.0.0.1:1", 403),
@@ -76,12 +78,12 @@ struct `Signing in` {
                 #expect(try await browser.signIn("ada").status == 403)
             }
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `ends with its session, password or user`() async throws {
-        let yard = try await ClusterYard()
-        let (desk, phone) = (try await Browser(yard, as: ["name": "ada"]), Browser(yard))
+        let cluster = try await MasterCluster()
+        let (desk, phone) = (try await Browser(cluster, as: ["name": "ada"]), Browser(cluster))
         func statuses() async throws -> [Int] {
             try await [desk.send("GET", "/v1/jobs").status, phone.send("GET", "/v1/jobs").status]
         }
@@ -101,45 +103,45 @@ struct `Signing in` {
             )
         }
         #expect(try await statuses() == [401, 200])
-        _ = try await yard.ask("DELETE", "/v1/users/ada")
-        _ = try await yard.ask("POST", "/v1/users", ["name": "ada"])
+        _ = try await cluster.ask("DELETE", "/v1/users/ada")
+        _ = try await cluster.ask("POST", "/v1/users", ["name": "ada"])
         #expect(try await statuses() == [401, 401])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `by a token ends with the token, and so does its feed`() async throws {
-        let yard = try await ClusterYard()
-        let made = try await yard.ask("POST", "/v1/tokens", ["name": "ci", "ttl": "2s"]).document
-        let browser = Browser(yard)
+        let cluster = try await MasterCluster()
+        let made = try await cluster.ask("POST", "/v1/tokens", ["name": "ci", "ttl": "2s"]).document
+        let browser = Browser(cluster)
         #expect(
             try await browser.send("POST", "/v1/sessions", ["token": made["token"] ?? ""]).document[
                 "name"
             ] == "ci"
         )
-        let feed = Task { try await yard.send("GET", "/v1/events", token: made.text("token")) }
+        let feed = Task { try await cluster.send("GET", "/v1/events", token: made.text("token")) }
         try await requireEventually {
-            try await yard.ask("GET", "/v1/whoami", token: made.text("token")).status == 401
+            try await cluster.ask("GET", "/v1/whoami", token: made.text("token")).status == 401
         }
-        try await yard.make("secret")
+        try await cluster.make("secret")
         #expect(try await !feed.value.text.contains("secret"))
         #expect(try await browser.send("GET", "/v1/whoami").status == 401)
         #expect(
-            try await yard.ask("GET", "/v1/tokens").document.each("last_used").first?["address"]
+            try await cluster.ask("GET", "/v1/tokens").document.each("last_used").first?["address"]
                 == "127.0.0.1"
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `as a tenant's admin is no way into another tenant`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let ada = try await Browser(
-            yard,
+            cluster,
             as: ["name": "ada", "role": "admin", "cluster_role": "reader"],
             in: "shop"
         )
-        _ = try await yard.ask("POST", "/v1/users?tenant=bank", ["name": "bob"])
+        _ = try await cluster.ask("POST", "/v1/users?tenant=bank", ["name": "bob"])
         #expect(try await ada.send("POST", "/v1/users/bob:link?tenant=shop").status == 404)
-        _ = try await yard.ask("PATCH", "/v1/users/bob?tenant=shop", ["role": "reader"])
+        _ = try await cluster.ask("PATCH", "/v1/users/bob?tenant=shop", ["role": "reader"])
         let attempts: [(String, String, Value?)] = [
             ("POST", "users/bob:link", nil), ("DELETE", "users/bob", nil),
             ("PATCH", "users/ada", ["cluster_role": "admin"]),
@@ -161,6 +163,6 @@ struct `Signing in` {
             ] == ["shop": "editor"]
         )
         #expect(try await !ada.send("GET", "/v1/audit?tenant=shop").text.contains("bank"))
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -14,8 +14,11 @@ struct `Single sign-on` {
     init() throws { provider = try FakeProvider() }
 
     /// A browser that has come back from the provider.
-    private func browser(_ yard: ClusterYard, _ claims: [String: Value]) async throws -> Browser {
-        let browser = Browser(yard)
+    private func browser(
+        _ cluster: MasterCluster,
+        _ claims: [String: Value]
+    ) async throws -> Browser {
+        let browser = Browser(cluster)
         let page = try await provider.signIn(browser, claims)
         #expect(page.status == 200, "\(page.text.suffix(400))")
         return browser
@@ -25,70 +28,74 @@ struct `Single sign-on` {
         try await browser.send("GET", "/v1/whoami").document
     }
 
-    private func users(_ yard: ClusterYard) async throws -> Value {
-        try await yard.ask("GET", "/v1/users").document
+    private func users(_ cluster: MasterCluster) async throws -> Value {
+        try await cluster.ask("GET", "/v1/users").document
     }
 
     /// The lines of each refusal in the audit log, newest first.
-    private func refusals(_ yard: ClusterYard) async throws -> [[String]] {
-        try await yard.ask("GET", "/v1/audit?action=session.refuse").document.items("items").map {
+    private func refusals(_ cluster: MasterCluster) async throws -> [[String]] {
+        try await cluster.ask("GET", "/v1/audit?action=session.refuse").document.items("items").map
+        {
             $0.texts("diff")
         }
     }
 
     /// Stores an admin of the cluster with the subject 7, as release 0.2.0 did.
-    private func storeAdmin(_ name: String, in yard: ClusterYard) async throws {
+    private func storeAdmin(_ name: String, in cluster: MasterCluster) async throws {
         let user: Value = [
             "kind": "user", "name": .string(name), "mail": .null, "language": "zh", "zone": .null,
             "roles": [:], "cluster_role": "admin", "subject": .string("\(provider.issuer) 7"),
         ]
-        try await yard.store.post([.put("user/\(name)", JSON.bytes(user))])
+        try await cluster.store.post([.put("user/\(name)", JSON.bytes(user))])
     }
 
     @Test func `finds an account by its subject, whatever name comes`() async throws {
-        let yard = try await provider.yard()
-        let first = try await browser(yard, ["preferred_username": "ada", "groups": ["it"]])
+        let cluster = try await provider.cluster()
+        let first = try await browser(cluster, ["preferred_username": "ada", "groups": ["it"]])
         #expect(try await who(first)["cluster_role"] == "admin")
-        let second = try await browser(yard, ["preferred_username": "lovelace", "groups": ["ops"]])
+        let second = try await browser(
+            cluster,
+            ["preferred_username": "lovelace", "groups": ["ops"]]
+        )
         for browser in [first, second] {
             let caller = try await who(browser)
             #expect(caller["name"] == "ada" && caller["cluster_role"] == .null)
             #expect(caller["roles"] == ["shop": "operator"])
         }
-        #expect(try await users(yard).each("name") == ["ada"])
-        let last = try await provider.signIn(Browser(yard), ["preferred_username": "king"])
+        #expect(try await users(cluster).each("name") == ["ada"])
+        let last = try await provider.signIn(Browser(cluster), ["preferred_username": "king"])
         #expect(last.status == 403)
         #expect(try await who(first)["roles"] == [:])
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `replaces the roles of all accounts that 0.2.0 made for a subject`() async throws {
-        let yard = try await provider.yard()
-        for name in ["ada", "lovelace"] { try await storeAdmin(name, in: yard) }
-        let ada = try await browser(yard, ["preferred_username": "lovelace", "groups": ["ops"]])
+        let cluster = try await provider.cluster()
+        for name in ["ada", "lovelace"] { try await storeAdmin(name, in: cluster) }
+        let ada = try await browser(cluster, ["preferred_username": "lovelace", "groups": ["ops"]])
         #expect(try await who(ada)["name"] == "lovelace")
-        #expect(try await users(yard).each("cluster_role") == [.null, .null])
-        #expect(try await users(yard).each("language") == ["zh", "zh"])
-        try await yard.end()
+        #expect(try await users(cluster).each("cluster_role") == [.null, .null])
+        #expect(try await users(cluster).each("language") == ["zh", "zh"])
+        try await cluster.end()
     }
 
     @Test func `leaves an address to whom it is verified for`() async throws {
-        let yard = try await provider.yard()
-        try await storeAdmin("ada@example.org", in: yard)
+        let cluster = try await provider.cluster()
+        try await storeAdmin("ada@example.org", in: cluster)
         let claims: [String: Value] = ["email": "ada@example.org", "groups": ["ops"]]
-        let impostor = try await browser(yard, claims.merging(["email_verified": false]) { $1 })
+        let impostor = try await browser(cluster, claims.merging(["email_verified": false]) { $1 })
         #expect(try await who(impostor)["name"] == "7")
         let ada = try await browser(
-            yard,
+            cluster,
             claims.merging(["sub": "8", "email_verified": true]) { $1 }
         )
         #expect(try await who(ada)["name"] == "ada@example.org")
-        #expect(try await users(yard).each("mail") == [.null, "ada@example.org"])
-        try await yard.end()
+        #expect(try await users(cluster).each("mail") == [.null, "ada@example.org"])
+        try await cluster.end()
     }
 
     @Test func `gives the role of an address only if it is verified`() async throws {
-        let yard = try await provider.yard(
+        let cluster = try await provider.cluster(
             "--oidc-groups-claim",
             "email",
             "--oidc-role",
@@ -96,46 +103,46 @@ struct `Single sign-on` {
         )
         let address: [String: Value] = ["email": "ada@example.org"]
         for claims in [address, address.merging(["email_verified": false]) { $1 }] {
-            let page = try await provider.signIn(Browser(yard), claims)
+            let page = try await provider.signIn(Browser(cluster), claims)
             #expect(page.status == 403 && page.text.contains("no verified email address"))
         }
         provider.change {
             $0.userInfo = Value.object(address).with(["sub": "7", "email_verified": true])
         }
-        #expect(try await who(browser(yard, address))["cluster_role"] == "admin")
-        try await yard.end()
+        #expect(try await who(browser(cluster, address))["cluster_role"] == "admin")
+        try await cluster.end()
     }
 
     @Test func `locks nobody out whose name is taken`() async throws {
-        let yard = try await provider.yard()
-        let local = try await Browser(yard, as: ["name": "ada"], in: "shop")
+        let cluster = try await provider.cluster()
+        let local = try await Browser(cluster, as: ["name": "ada"], in: "shop")
         let claims: [String: Value] = ["preferred_username": "ada", "groups": ["it"]]
-        let admin = try await who(browser(yard, claims))
+        let admin = try await who(browser(cluster, claims))
         #expect(admin.text("name").hasPrefix("ada-") && admin["cluster_role"] == "admin")
-        #expect(try await who(browser(yard, claims))["name"] == admin["name"])
+        #expect(try await who(browser(cluster, claims))["name"] == admin["name"])
         #expect(try await who(local)["roles"] == ["shop": "reader"])
         #expect(try await who(local)["cluster_role"] == .null)
-        #expect(try await users(yard).each("name").count == 2)
-        try await yard.end()
+        #expect(try await users(cluster).each("name").count == 2)
+        try await cluster.end()
     }
 
     @Test func `reads nested groups, also those that only UserInfo has`() async throws {
-        let yard = try await provider.yard("--oidc-groups-claim", "realm_access.roles")
-        let ada = try await browser(yard, ["realm_access": ["roles": ["ops"]]])
+        let cluster = try await provider.cluster("--oidc-groups-claim", "realm_access.roles")
+        let ada = try await browser(cluster, ["realm_access": ["roles": ["ops"]]])
         #expect(try await who(ada)["roles"] == ["shop": "operator"])
         provider.change { $0.userInfo = ["sub": "7", "realm_access": ["roles": ["it"]]] }
-        #expect(try await who(browser(yard, [:]))["cluster_role"] == "admin")
-        try await yard.end()
+        #expect(try await who(browser(cluster, [:]))["cluster_role"] == "admin")
+        try await cluster.end()
     }
 
     @Test func `tells the groups that came, also of somebody new`() async throws {
-        let yard = try await provider.yard()
+        let cluster = try await provider.cluster()
         let claims: [String: Value] = ["preferred_username": "ada", "groups": ["/ops", "<b>x"]]
-        let page = try await provider.signIn(Browser(yard), claims)
+        let page = try await provider.signIn(Browser(cluster), claims)
         #expect(page.status == 403 && page.text.contains("/ops") && !page.text.contains("<b>x"))
         let groups = #""/ops", "<b>x""#
         #expect(
-            try await refusals(yard) == [
+            try await refusals(cluster) == [
                 [
                     """
                     reason: None of the groups of ada has a role here. The provider sent \(groups).
@@ -146,72 +153,72 @@ struct `Single sign-on` {
                 ]
             ]
         )
-        #expect(try await users(yard).each("name") == [])
-        try await yard.end()
+        #expect(try await users(cluster).each("name") == [])
+        try await cluster.end()
     }
 
     @Test func `lets nobody fill the audit log with refusals`() async throws {
-        let yard = try await provider.yard()
+        let cluster = try await provider.cluster()
         for _ in 1...16 {
-            let page = try await provider.signIn(Browser(yard), ["preferred_username": "eve"])
+            let page = try await provider.signIn(Browser(cluster), ["preferred_username": "eve"])
             #expect(page.status == 403)
         }
         // Five at once, and then after pauses that double from a second on.
-        #expect((5...11).contains(try await refusals(yard).count))
-        try await yard.end()
+        #expect((5...11).contains(try await refusals(cluster).count))
+        try await cluster.end()
     }
 
     @Test func `tells no tenant's audit log of roles in another`() async throws {
-        let yard = try await provider.yard()
-        _ = try await browser(yard, ["preferred_username": "ada", "groups": ["it", "ops"]])
-        _ = try await browser(yard, ["preferred_username": "ada", "groups": ["ops"]])
+        let cluster = try await provider.cluster()
+        _ = try await browser(cluster, ["preferred_username": "ada", "groups": ["it", "ops"]])
+        _ = try await browser(cluster, ["preferred_username": "ada", "groups": ["ops"]])
         for (tenant, count) in [("shop", 0), ("*", 2)] {
-            let entries = try await yard.ask("GET", "/v1/audit?tenant=\(tenant)").document
+            let entries = try await cluster.ask("GET", "/v1/audit?tenant=\(tenant)").document
             let lines: [String] = entries.items("items").flatMap { $0.texts("diff") }
             #expect(lines.count { $0.hasPrefix("cluster_role") } == count, "\(lines)")
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `keeps the roles of somebody whose groups it has not learnt`() async throws {
-        let yard = try await provider.yard()
+        let cluster = try await provider.cluster()
         provider.change { $0.userInfo = nil }
-        let ada = try await browser(yard, ["groups": ["ops"], "email": "ada@example.org"])
-        let page = try await provider.signIn(Browser(yard), ["_claim_names": ["groups": "src1"]])
+        let ada = try await browser(cluster, ["groups": ["ops"], "email": "ada@example.org"])
+        let page = try await provider.signIn(Browser(cluster), ["_claim_names": ["groups": "src1"]])
         #expect(page.status == 403 && page.text.contains("too many groups"))
         #expect(page.text.contains("oidc-groups-claim = roles"))
         #expect(
-            try await provider.signIn(Browser(yard), [:]).text.contains("/userinfo returned 401")
+            try await provider.signIn(Browser(cluster), [:]).text.contains("/userinfo returned 401")
         )
         #expect(try await who(ada)["roles"] == ["shop": "operator"])
-        #expect(try await refusals(yard).count == 2)
-        try await yard.end()
+        #expect(try await refusals(cluster).count == 2)
+        try await cluster.end()
     }
 
     @Test func `sends its secret in a way that the provider names`() async throws {
-        let yard = try await provider.yard()
+        let cluster = try await provider.cluster()
         let basic = "client_secret_basic"
         let post = "client_secret_post"
         for methods in [[], [basic], [post], [post, basic]] {
             provider.change { $0.authentication = methods }
-            let page = try await provider.signIn(Browser(yard), ["groups": ["ops"]])
+            let page = try await provider.signIn(Browser(cluster), ["groups": ["ops"]])
             #expect(page.status == 200, "\(methods)")
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `audits a wrong ID token, and nothing that anybody can send`() async throws {
-        let yard = try await provider.yard()
+        let cluster = try await provider.cluster()
         for query in ["error=access_denied", "code=c&state=guessed"] {
-            #expect(try await Browser(yard).send("GET", "/sso/callback?\(query)").status == 403)
+            #expect(try await Browser(cluster).send("GET", "/sso/callback?\(query)").status == 403)
         }
         let claims: [String: Value] = ["aud": ["rota", "other"], "groups": ["it"]]
-        #expect(try await provider.signIn(Browser(yard), claims).status == 403)
+        #expect(try await provider.signIn(Browser(cluster), claims).status == 403)
         #expect(
-            try await refusals(yard) == [
+            try await refusals(cluster) == [
                 ["reason: The single sign-on provider's ID token has an invalid aud claim."]
             ]
         )
-        try await yard.end()
+        try await cluster.end()
     }
 }

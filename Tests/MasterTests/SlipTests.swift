@@ -9,7 +9,7 @@ import Vocabulary
     @Test(arguments: ["pause", "resume", "cancel"])
     func `in one of several names changes no job`(verb: String) async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("a")
+            try await desk.cluster.make("a")
             if verb == "resume" { await desk.done("job pause a") }
             await desk.done("job run a")
             func state() async -> [String] {
@@ -26,7 +26,7 @@ import Vocabulary
 
     @Test func `in the indent of a field is refused, and the text is kept`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("a")
+            try await desk.cluster.make("a")
             desk.state.withLock { $0.edit = { $0 + "timeout: 5m\n" } }
             let edited = await desk.rota("job edit a")
             #expect(
@@ -63,7 +63,7 @@ import Vocabulary
 
     @Test func `in the machine's zone is told where a time depends on it`() async throws {
         try await Desk.with { first in
-            let desk = try await Desk(at: first.yard, zone: "JST-9")
+            let desk = try await Desk(at: first.cluster, zone: "JST-9")
             for time in ["06:00", "yesterday", "2026-01-02", "'2026-01-02 03:00'"] {
                 #expect(await desk.done("run list --since \(time)").errors.contains("read as UTC"))
             }
@@ -80,7 +80,7 @@ import Vocabulary
     @Test func `between the job's zone and the machine's is told for a single start`() async throws
     {
         try await Desk.with { first in
-            let desk = try await Desk(at: first.yard, zone: "Asia/Tokyo")
+            let desk = try await Desk(at: first.cluster, zone: "Asia/Tokyo")
             let times = [
                 "2100-01-02T06:00": true, "'2100-01-02 06:00'": false,
                 "2100-01-02T06:00:00Z": false,
@@ -96,7 +96,7 @@ import Vocabulary
     @Test(arguments: ["wekdays at 9:30", "weekdays at 9:30 or 17:00", "weekdays at 9.30"])
     func `in a sentence is not told as one in cron`(sentence: String) async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("a")
+            try await desk.cluster.make("a")
             for line in [
                 "job explain '\(sentence)'", "job set a 'schedule=\(sentence)'",
                 "job add b --schedule '\(sentence)' --shell true",
@@ -166,7 +166,7 @@ import Vocabulary
     ])
     func `of two who make one object loses nobody's`(mine: String, theirs: String) async throws {
         try await Desk.with { desk in
-            let other = try await Desk(at: desk.yard)
+            let other = try await Desk(at: desk.cluster)
             desk.state.withLock { $0.interruption = { await other.done(theirs) } }
             #expect(await desk.rota("\(mine)").code != .done)
             let kind = mine.prefix { $0 != " " }

@@ -1,4 +1,4 @@
-// Runs of a yard's jobs, claimed and ended by the test itself.
+// Runs of a cluster's jobs, claimed and ended by the test itself.
 
 import LockLease
 import MemberAPI
@@ -11,29 +11,29 @@ import Vocabulary
 
 /// A session that claims what a test wants to have run.
 struct TestRuns {
-    let yard: ClusterYard
+    let cluster: MasterCluster
     let session: SessionID
 
     /// `boot`: Of another one than this machine's, an open run counts as lost.
-    init(_ yard: ClusterYard, boot: String = "b") async throws {
-        self.yard = yard
+    init(_ cluster: MasterCluster, boot: String = "b") async throws {
+        self.cluster = cluster
         let node = NodeIdentity(name: NodeName("n9"), bootID: boot, processID: 1, address: "")
         // Only SQLite sees that the last one's process is gone.
-        for last in try await yard.store.sessions()
+        for last in try await cluster.store.sessions()
         where last.node.name == node.name && last.isLive && !last.isGone {
-            try await yard.store.closeSession(last.id)
+            try await cluster.store.closeSession(last.id)
         }
-        session = try await yard.store.openSession(node, term: .seconds(600))
+        session = try await cluster.store.openSession(node, term: .seconds(600))
     }
 
     /// Claims the next `count` instants of `job`, a millisecond apart; what is granted is open.
     func start(_ job: Value, _ count: Int = 1) async throws -> [Grant] {
         let uid = UID(job["uid"]?.string ?? "")
-        let from = try #require(try await yard.store.cursors(of: [uid])[uid])
+        let from = try #require(try await cluster.store.cursors(of: [uid])[uid])
         let instants = (1...count).map { from.advanced(by: .milliseconds($0)) }
         // Nobody may claim what is still to come.
         try await requireEventually {
-            try await yard.store.identify().clock.map { instants[count - 1] <= $0 } ?? true
+            try await cluster.store.identify().clock.map { instants[count - 1] <= $0 } ?? true
         }
         var chance = SeededGenerator(seed: .random(in: 0...UInt64.max))
         let item = ClaimItem(
@@ -53,7 +53,7 @@ struct TestRuns {
             )
         )
         let request = RequestID(RunID.make(at: from, using: &chance).text)
-        let outcomes = try await yard.store.claim(session, id: request, items: [item])
+        let outcomes = try await cluster.store.claim(session, id: request, items: [item])
         guard case .won(let grants)? = outcomes.first else {
             Issue.record("\(outcomes)")
             return []
@@ -65,9 +65,9 @@ struct TestRuns {
     func take() async throws -> [Grant] {
         var items: [ClaimItem] = []
         var chance = SystemRandomNumberGenerator()
-        let now = yard.master.context.clock.now
-        for pendingStart in try await yard.store.dueStarts(perJob: 100) {
-            let job = try await yard.master.context.operations.editor.current(pendingStart.name)
+        let now = cluster.master.context.clock.now
+        for pendingStart in try await cluster.store.dueStarts(perJob: 100) {
+            let job = try await cluster.master.context.operations.editor.current(pendingStart.name)
             let subject = ClaimItem.Subject.pendingStart(
                 pendingStart.id,
                 run: .make(at: now, using: &chance)
@@ -75,7 +75,8 @@ struct TestRuns {
             let revision = try #require(job?.revision)
             items.append(ClaimItem(job: pendingStart.key.job, revision: revision, subject: subject))
         }
-        return try await yard.store.claim(session, id: .random, items: items).flatMap { outcome in
+        return try await cluster.store.claim(session, id: .random, items: items).flatMap {
+            outcome in
             if case .won(let grants) = outcome { grants } else { [Grant]() }
         }
     }
@@ -91,6 +92,6 @@ struct TestRuns {
                 retryDelay: .zero
             )
         }
-        _ = try await yard.store.finish(session, completions: ends)
+        _ = try await cluster.store.finish(session, completions: ends)
     }
 }

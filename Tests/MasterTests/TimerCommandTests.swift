@@ -16,24 +16,24 @@ import Vocabulary
 
     @Test func `say whether a cancel has come in time`() async throws {
         try await TimerDesk.with { timers async throws in
-            let yard = timers.yard
-            #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
-            #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
-            #expect(try await yard.ask("DELETE", path + "/b").document["result"] == "cancelled")
+            let cluster = timers.cluster
+            #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
+            #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
+            #expect(try await cluster.ask("DELETE", path + "/b").document["result"] == "cancelled")
             #expect(
-                try await yard.ask("PUT", path + "/b", ["in": "0s"]).document["state"]
+                try await cluster.ask("PUT", path + "/b", ["in": "0s"]).document["state"]
                     == "cancelled"
             )
             let run = try await timers.run(as: nil).map(\.run.text)
-            let late = try await yard.ask("DELETE", path + "/a")
+            let late = try await cluster.ask("DELETE", path + "/a")
             #expect(late.status == 409 && [late.document.text("run")] == run)
-            let record = try await yard.ask("GET", "/v1/runs/" + run.joined()).document
+            let record = try await cluster.ask("GET", "/v1/runs/" + run.joined()).document
             #expect(
                 record["cause"] == "timer" && record["cause_detail"] == "a"
                     && record["job"] == "order"
             )
             #expect(
-                try await yard.ask("GET", "/v1/runs/\(run.joined())?tenant=other").status == 404
+                try await cluster.ask("GET", "/v1/runs/\(run.joined())?tenant=other").status == 404
             )
         }
     }
@@ -44,7 +44,9 @@ import Vocabulary
     func `take any key`(written: String, key: String) async throws {
         try await TimerDesk.with { timers async throws in
             #expect(
-                try await timers.yard.ask("PUT", "\(path)/\(written)", ["in": "1h"]).document["key"]
+                try await timers.cluster.ask("PUT", "\(path)/\(written)", ["in": "1h"]).document[
+                    "key"
+                ]
                     == .string(key)
             )
             #expect(
@@ -77,26 +79,26 @@ import Vocabulary
                         == .string("#/items/1/" + field)
                 )
             }
-            #expect(try await timers.yard.ask("GET", path).document["items"] == [])
+            #expect(try await timers.cluster.ask("GET", path).document["items"] == [])
         }
     }
 
     @Test func `change nothing while a restore may yet bring the same key`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-        let operations = yard.master.context.operations
+        let operations = cluster.master.context.operations
         let mark = try await operations.backups.backup(as: admin).begin()
         try await operations.backups.restore(as: admin).begin(mark)
-        try await yard.put("order", ["shell": "true", "timers": [:]])
-        #expect(try await yard.ask("DELETE", path + "/a").status == 503)
+        try await cluster.put("order", ["shell": "true", "timers": [:]])
+        #expect(try await cluster.ask("DELETE", path + "/a").status == 503)
         _ = try await operations.backups.restore(as: admin).finish(mark.id)
-        #expect(try await yard.ask("DELETE", path + "/a").status == 200)
-        try await yard.end()
+        #expect(try await cluster.ask("DELETE", path + "/a").status == 200)
+        try await cluster.end()
     }
 
     @Test func `take the earliest time for one that a backup can hold`() async throws {
         try await TimerDesk.with { timers async throws in
-            let answer = try await timers.yard.ask(
+            let answer = try await timers.cluster.ask(
                 "PUT",
                 path + "/a",
                 ["at": "0001-01-01T00:00:00+01:00"]
@@ -108,16 +110,16 @@ import Vocabulary
     @Test func `refuse a payload that would not reach the task`() async throws {
         try await TimerDesk.with { timers async throws in
             let body: Value = ["in": "1h", "payload": 1]
-            try await timers.yard.put(
+            try await timers.cluster.put(
                 "order",
                 ["http": ["url": "http://shop.example/"], "timers": [:]]
             )
-            #expect(try await timers.yard.ask("PUT", path + "/a", body).status == 422)
-            try await timers.yard.put(
+            #expect(try await timers.cluster.ask("PUT", path + "/a", body).status == 422)
+            try await timers.cluster.put(
                 "order",
                 ["http": ["url": "http://shop.example/{{payload}}"], "timers": [:]]
             )
-            #expect(try await timers.yard.ask("PUT", path + "/a", body).status == 201)
+            #expect(try await timers.cluster.ask("PUT", path + "/a", body).status == 201)
         }
     }
 
@@ -130,7 +132,7 @@ import Vocabulary
             var states: [Value] = []
             var cursor: String? = ""
             while let next = cursor {
-                let page = try await timers.yard.ask("GET", path + "?limit=5&cursor=" + next)
+                let page = try await timers.cluster.ask("GET", path + "?limit=5&cursor=" + next)
                     .document
                 #expect(page["counts"]?["waiting"] == 225)
                 states += page.each("state")
@@ -154,24 +156,26 @@ import Vocabulary
         lists: [Int]
     ) async throws {
         try await TimerDesk.with { timers async throws in
-            let yard = timers.yard
-            try await yard.put(
+            let cluster = timers.cluster
+            try await cluster.put(
                 "cancel",
                 ["worker": ["app": "shop", "handler": "c"], "timers": [:]]
             )
-            try await yard.put("shop/deploy", ["shell": "true", "timers": [:]])
+            try await cluster.put("shop/deploy", ["shell": "true", "timers": [:]])
             let options: Value = ["name": "app", "role": .string(role), "app": "shop"]
             let token = try #require(
-                try await yard.ask("POST", "/v1/tokens", options).document["token"]?.string
+                try await cluster.ask("POST", "/v1/tokens", options).document["token"]?.string
             )
             var statuses: [Int] = []
             for job in ["cancel", "shop%2Fdeploy", "order", "none"] {
                 let path = "/v1/jobs/\(job)/timers/1"
-                statuses.append(try await yard.ask("PUT", path, ["in": "1h"], token: token).status)
+                statuses.append(
+                    try await cluster.ask("PUT", path, ["in": "1h"], token: token).status
+                )
             }
             for job in ["cancel", "order"] {
                 statuses.append(
-                    try await yard.ask("GET", "/v1/jobs/\(job)/timers", token: token).status
+                    try await cluster.ask("GET", "/v1/jobs/\(job)/timers", token: token).status
                 )
             }
             #expect(statuses == sets + lists)
@@ -181,16 +185,16 @@ import Vocabulary
     @Test func `keep to the tenant's quota, also with cancels`() async throws {
         try await TimerDesk.with { timers async throws in
             await timers.desk.done("tenant set default timers=1")
-            #expect(try await timers.yard.ask("PUT", path + "/a", ["in": "1h"]).status == 201)
+            #expect(try await timers.cluster.ask("PUT", path + "/a", ["in": "1h"]).status == 201)
             #expect(
-                try await timers.yard.ask("PUT", path + "/b", ["in": "1h"]).document["code"]
+                try await timers.cluster.ask("PUT", path + "/b", ["in": "1h"]).document["code"]
                     == "too-many-timers"
             )
             #expect(
-                try await timers.yard.ask("DELETE", path + "/b").document["code"]
+                try await timers.cluster.ask("DELETE", path + "/b").document["code"]
                     == "too-many-timers"
             )
-            #expect(try await timers.yard.ask("DELETE", path + "/a").status == 200)
+            #expect(try await timers.cluster.ask("DELETE", path + "/a").status == 200)
         }
     }
 }
@@ -210,7 +214,7 @@ import Vocabulary
             #expect(page.contains(/\nb +✕ failed/) && !page.contains("good"), "\(page)")
             #expect(await desk.done("why order --timer a").output.contains("shop is down"))
             let metrics = String(
-                decoding: try await timers.yard.send("GET", "/metrics").body,
+                decoding: try await timers.cluster.send("GET", "/metrics").body,
                 as: UTF8.self
             )
             #expect(
@@ -233,7 +237,7 @@ import Vocabulary
             for (verb, body) in [("retry", [:]), ("mark", ["state": "succeeded"])]
                 as [(String, Value)]
             {
-                let answer = try await timers.yard.ask("POST", "/v1/runs/\(run):\(verb)", body)
+                let answer = try await timers.cluster.ask("POST", "/v1/runs/\(run):\(verb)", body)
                 #expect(answer.document["code"] == "run-of-timer", "\(answer.document)")
             }
         }
@@ -245,7 +249,7 @@ import Vocabulary
     func `send no key that would lead to the job itself`(line: String) async throws {
         try await TimerDesk.with { timers async throws in
             #expect(await timers.desk.rota("timer " + line).errors.contains("cannot be only dots"))
-            #expect(try await timers.yard.ask("GET", TimerDesk.path).document["items"] == [])
+            #expect(try await timers.cluster.ask("GET", TimerDesk.path).document["items"] == [])
         }
     }
 
@@ -286,7 +290,7 @@ import Vocabulary
                 said.contains("job/order: the job's waiting, running and failed timers")
                     && said.contains("permanently deleted with it: 2\n")
             )
-            #expect(try await timers.yard.names() == ["order"])
+            #expect(try await timers.cluster.names() == ["order"])
         }
     }
 
@@ -296,7 +300,7 @@ import Vocabulary
             for state in [RunState.succeeded, .failed] {
                 await desk.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
                 let run = try #require(try await timers.run(as: state).first).run
-                let tree = try await timers.yard.ask("GET", "/v1/runs/\(run)/tree").document
+                let tree = try await timers.cluster.ask("GET", "/v1/runs/\(run)/tree").document
                 #expect(tree.each("state") == [.string(state.rawValue)])
             }
             for line in ["run logs order", "kill order --yes"] {
@@ -322,11 +326,11 @@ import Vocabulary
             await desk.done("timer set order a --in 1h")
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
             #expect(
-                try await timers.yard.ask("POST", "/v1/apply", plain).document["code"]
+                try await timers.cluster.ask("POST", "/v1/apply", plain).document["code"]
                     == "timers-left"
             )
             await desk.done("timer cancel order --state waiting --yes")
-            #expect(try await timers.yard.ask("POST", "/v1/apply", plain).status == 200)
+            #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)
             #expect(await desk.rota("timer set order b --in 1h").errors.contains("timers.keep"))
             await desk.done("job set order timers.keep=1d")
             await desk.done("timer set order b --in 1h")
@@ -346,7 +350,7 @@ import Vocabulary
         try await TimerDesk.with { timers async throws in
             let all = (["shell": "true", "timers": [:]] as Value).with(fields.object ?? [:])
             let spec = Value.object((all.object ?? [:]).filter { $1 != .null })
-            let answer = try await timers.yard.ask(
+            let answer = try await timers.cluster.ask(
                 "POST",
                 "/v1/apply",
                 ["items": [["name": "other", "spec": spec]]]

@@ -12,15 +12,15 @@ struct TimerDesk {
 
     let desk: Desk
     let runs: TestRuns
-    var yard: ClusterYard { desk.yard }
+    var cluster: MasterCluster { desk.cluster }
 
     static func with(_ work: (Self) async throws -> Void) async throws {
         try await Desk.with { desk in
-            try await desk.yard.put("order", ["shell": "true", "timers": [:]])
+            try await desk.cluster.put("order", ["shell": "true", "timers": [:]])
             try await work(
                 Self(
                     desk: desk,
-                    runs: try await TestRuns(desk.yard, boot: BootIdentity.current)
+                    runs: try await TestRuns(desk.cluster, boot: BootIdentity.current)
                 )
             )
         }
@@ -34,7 +34,7 @@ struct TimerDesk {
         exit: Vocabulary.ExitStatus? = nil
     ) async throws -> [Grant] {
         let job = try #require(
-            try await yard.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
+            try await cluster.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
         )
         var claim = TimerClaim(
             by: runs.session,
@@ -43,7 +43,7 @@ struct TimerDesk {
             limit: 250
         )
         claim.deadline = deadline
-        let grants = try await yard.store.timers(
+        let grants = try await cluster.store.timers(
             TimerOrder(.claim(claim), of: job.uid),
             posting: []
         ).grants
@@ -59,11 +59,11 @@ struct TimerDesk {
             )
             return TimerEnd(end, of: try #require(grant.cause.timer))
         }
-        _ = try await yard.store.timers(TimerOrder(.finish(ends), of: job.uid), posting: [])
+        _ = try await cluster.store.timers(TimerOrder(.finish(ends), of: job.uid), posting: [])
         return grants
     }
 
     func batch(_ items: [Value]) async throws -> (status: Int, document: Value) {
-        try await yard.ask("POST", Self.path + ":batch", ["items": .array(items)])
+        try await cluster.ask("POST", Self.path + ":batch", ["items": .array(items)])
     }
 }

@@ -32,7 +32,7 @@ import Vocabulary
         try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             func since() async throws -> Value? {
-                try await timers.yard.ask("GET", "/v1/pools/shop").document["status"]?[
+                try await timers.cluster.ask("GET", "/v1/pools/shop").document["status"]?[
                     "timers_due_since"
                 ]
             }
@@ -41,7 +41,7 @@ import Vocabulary
             await desk.done("timer set order later --in 1h")
             #expect(try await since() == nil)
             await desk.done("timer set order a --in 0s")
-            let timer = try await timers.yard.ask("GET", TimerDesk.path + "/a").document
+            let timer = try await timers.cluster.ask("GET", TimerDesk.path + "/a").document
             #expect(try await since() == timer["at"])
             #expect(await desk.done("pool list").output.contains("TIMERS DUE"))
         }
@@ -49,9 +49,9 @@ import Vocabulary
 
     @Test func `say that they wait for their share of a quota`() async throws {
         try await TimerDesk.with { timers async throws in
-            let node = try await timers.yard.open("north")
+            let node = try await timers.cluster.open("north")
             await node.join()
-            try await requireEventually { timers.yard.master.context.gossip.members.count == 2 }
+            try await requireEventually { timers.cluster.master.context.gossip.members.count == 2 }
             await timers.desk.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
             let running = try await timers.run(as: nil).map(\.cause.timer?.text)
@@ -66,7 +66,7 @@ import Vocabulary
     @Test func `are a trouble of the job with the most when their quota is full`() async throws {
         try await TimerDesk.with { timers async throws in
             let desk = timers.desk
-            try await timers.yard.put("other", ["shell": "true", "timers": [:]])
+            try await timers.cluster.put("other", ["shell": "true", "timers": [:]])
             await desk.done("tenant set default timers=3")
             for line in ["other a", "order a"] { await desk.done("timer set \(line) --in 1h") }
             #expect(await desk.rota("status").output.contains("timers=3") == false)
@@ -79,7 +79,7 @@ import Vocabulary
 
     @Test func `hide no other trouble if their tenant cannot be read`() async throws {
         try await TimerDesk.with { timers async throws in
-            let store = timers.yard.store
+            let store = timers.cluster.store
             await timers.desk.done("tenant set default timers=1")
             await timers.desk.done("timer set order a --in 1h")
             let summary = try await store.timerSummary()
@@ -105,17 +105,17 @@ import Vocabulary
             let spec: Value = [
                 "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
             ]
-            try await timers.yard.put("order", spec)
+            try await timers.cluster.put("order", spec)
             await timers.desk.done("timer set order a --in 1h --payload 1 -p n=x")
             let items: Value = [
                 "items": [["name": "order", "spec": spec.with(edit.object ?? [:])]]
             ]
-            let answer = try await timers.yard.ask("POST", "/v1/apply", items)
+            let answer = try await timers.cluster.ask("POST", "/v1/apply", items)
             guard let fault else { return #expect(answer.status == 200, "\(answer.document)") }
             #expect(answer.document["code"] == "timer-would-fail")
             #expect(answer.document.text("detail").contains(fault))
             await timers.desk.done("timer cancel order a")
-            #expect(try await timers.yard.ask("POST", "/v1/apply", items).status == 200)
+            #expect(try await timers.cluster.ask("POST", "/v1/apply", items).status == 200)
         }
     }
 
@@ -136,7 +136,7 @@ import Vocabulary
             try await timers.run(as: nil, within: .seconds(-1))
             #expect(await timers.desk.rota("status").output.contains("expired"))
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
-            #expect(try await timers.yard.ask("POST", "/v1/apply", plain).status == 200)
+            #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)
             #expect(await timers.desk.rota("status").output.contains("expired") == false)
         }
     }

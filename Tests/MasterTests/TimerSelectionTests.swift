@@ -10,7 +10,7 @@ import Vocabulary
     @Test func `has a timer once, even if it ends while the list is read`() async throws {
         try await TimerDesk.with { timers async throws in
             _ = try await timers.batch((0..<60).map { ["key": .string("k\($0)"), "in": "0s"] })
-            let (store, grants) = (timers.yard.store, try await timers.run(as: nil))
+            let (store, grants) = (timers.cluster.store, try await timers.run(as: nil))
             for grant in grants {
                 let success = Completion(
                     run: grant.run,
@@ -20,7 +20,7 @@ import Vocabulary
                     ending: RunEnding(legacyText: "")
                 )
                 let end = TimerEnd(success, of: try #require(grant.cause.timer))
-                async let list = timers.yard.ask("GET", TimerDesk.path)
+                async let list = timers.cluster.ask("GET", TimerDesk.path)
                 _ = try await store.timers(
                     TimerOrder(.finish([end]), of: grant.key.job),
                     posting: []
@@ -81,7 +81,7 @@ import Vocabulary
 
     @Test func `are not retried unasked if they may have run before a restore`() async throws {
         try await TimerDesk.with { timers async throws in
-            let (desk, store) = (timers.desk, timers.yard.store)
+            let (desk, store) = (timers.desk, timers.cluster.store)
             await desk.done("timer set order plain --in 0s")
             let job = try #require(try await timers.run(as: .failed).first).key.job
             let saved = TimerRecord(
@@ -117,7 +117,7 @@ import Vocabulary
             }
             #expect(await desk.rota("timer start order a").code == .conflict)
             #expect(
-                try await timers.yard.ask("DELETE", TimerDesk.path + "/typo").document["unknown"]
+                try await timers.cluster.ask("DELETE", TimerDesk.path + "/typo").document["unknown"]
                     == true
             )
             #expect(await desk.rota("timer rerun order typo").code == .notFound)

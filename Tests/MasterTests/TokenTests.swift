@@ -35,24 +35,24 @@ struct `Tokens` {
     }
 
     @Test func `open nothing any more once they are taken back`() async throws {
-        let yard = try await ClusterYard()
+        let cluster = try await MasterCluster()
         let (mine, other) = (
-            try await yard.token(tenant: "acme", role: .editor),
-            try await yard.token(tenant: "acme", role: .editor)
+            try await cluster.token(tenant: "acme", role: .editor),
+            try await cluster.token(tenant: "acme", role: .editor)
         )
         let digest = try #require(AccessToken(mine)?.digest.description)
-        let store = ["--store", "sqlite://\(yard.folder)/store.db"]
+        let store = ["--store", "sqlite://\(cluster.folder)/store.db"]
         #expect(try await run("token", "list", store[0], store[1]) == 0)
         let id = String(digest.prefix(12))
         #expect(try await run("token", "rm", id, store[0], store[1]) == 0)
         try await requireEventually {
-            try await yard.ask("GET", "/v1/jobs", token: mine).status == 401
+            try await cluster.ask("GET", "/v1/jobs", token: mine).status == 401
         }
-        #expect(try await yard.ask("GET", "/v1/jobs", token: other).status == 200)
+        #expect(try await cluster.ask("GET", "/v1/jobs", token: other).status == 200)
         await #expect(throws: MemberError.self) {
             try await run("token", "rm", id, store[0], store[1])
         }
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `are named by enough of their digits, and by no more than one`() throws {

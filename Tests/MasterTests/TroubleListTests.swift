@@ -18,7 +18,7 @@ import Vocabulary
 @Suite struct `The one list` {
     private func store(_ incident: Incident, _ desk: Desk) async throws {
         let key = MessageKeys.incidents + incident.id
-        try await Ledger(desk.yard.store).post([.put(key, JSON.bytes(incident.value))])
+        try await Ledger(desk.cluster.store).post([.put(key, JSON.bytes(incident.value))])
     }
 
     private func kinds(_ desk: Desk, _ options: String = "") async -> [String] {
@@ -28,12 +28,13 @@ import Vocabulary
 
     @Test func `has a failure without any policy or notifier, and says who has it`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("etl")
+            try await desk.cluster.make("etl")
             try await desk.runs(1, of: "etl", ending: .failed)
             #expect(await kinds(desk) == ["failed etl"])
             await desk.done("incident ack etl")
             #expect(await desk.done("status").output.contains(/– etl .* \(acknowledged by \S+\)/))
-            let item = try await desk.yard.ask("GET", "/v1/attention").document.items("items").first
+            let item = try await desk.cluster.ask("GET", "/v1/attention").document.items("items")
+                .first
             #expect(item?["silence"]?["incident"] == item?["incident"] && item?["last"] != nil)
         }
     }
@@ -54,7 +55,10 @@ import Vocabulary
 
     @Test func `has no failure that another attempt follows`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("etl", ["shell": "false", "schedule": "@daily", "retries": 1])
+            try await desk.cluster.make(
+                "etl",
+                ["shell": "false", "schedule": "@daily", "retries": 1]
+            )
             try await desk.runs(1, of: "etl", ending: .failed)
             #expect(await !kinds(desk).contains("failed etl"))
             await desk.done("job cancel etl")
@@ -66,7 +70,7 @@ import Vocabulary
     {
         try await Desk.with { desk in
             for name in ["mended", "deleted", "still"] {
-                try await desk.yard.make(name)
+                try await desk.cluster.make(name)
                 try await desk.incident(.failed, of: name, since: Instant(unixSeconds: 1_000))
             }
             try await desk.runs(1, of: "mended", ending: .succeeded)
@@ -78,15 +82,19 @@ import Vocabulary
 
     @Test func `names a job once, by the trouble that says most`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("etl")
+            try await desk.cluster.make("etl")
             for kind in [Incident.Kind.late, .failed, .tooLong] {
-                try await desk.incident(kind, of: "etl", since: desk.yard.master.context.clock.now)
+                try await desk.incident(
+                    kind,
+                    of: "etl",
+                    since: desk.cluster.master.context.clock.now
+                )
             }
             let status = await desk.done("status").output
             #expect(
                 status.contains("1 needs attention") && status.contains("(also too-long, late)")
             )
-            #expect(try await desk.yard.ask("GET", "/v1/attention").document["total"] == 1)
+            #expect(try await desk.cluster.ask("GET", "/v1/attention").document["total"] == 1)
             #expect(await kinds(desk).count == 3)
             let rows = await desk.done("incident list").output.split(separator: "\n").dropFirst()
             #expect(
@@ -101,8 +109,8 @@ import Vocabulary
 
     @Test func `says which trouble explains another`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("etl")
-            let now = desk.yard.master.context.clock.now
+            try await desk.cluster.make("etl")
+            let now = desk.cluster.master.context.clock.now
             let node = Incident(.init(.nodeDown, "n9", in: "default"), since: now, reason: "")
             var lost = Incident(.init(.lost, "etl", in: "default"), since: now, reason: "")
             lost.cause = node.topic
@@ -113,7 +121,7 @@ import Vocabulary
 
     @Test func `has an approval that waits`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("gate", ["approval": [:], "schedule": "@daily"])
+            try await desk.cluster.make("gate", ["approval": [:], "schedule": "@daily"])
             let run = try await desk.runs(1, of: "gate", ending: nil)[0]
             #expect(await desk.done("status").output.contains("rota run approve \(run)"))
         }
@@ -132,7 +140,7 @@ import Vocabulary
             #expect(all.contains("shop: pay") && all.contains("rota --tenant shop why pay"))
             #expect(await kinds(desk, "--tenant *") == ["failed pay"])
 
-            let token = try await desk.yard.token(tenant: "default", role: .admin)
+            let token = try await desk.cluster.token(tenant: "default", role: .admin)
             for line in ["status -o json", "status --tenant *", "incident list --tenant *"] {
                 desk.state.withLock { $0.input = Array(token.utf8) }
                 let outcome = await desk.rota("\(line) --token-file -")
@@ -160,7 +168,7 @@ import Vocabulary
         async throws
     {
         try await Desk.with { desk in
-            let watch = desk.yard.master.context.nodeWatch
+            let watch = desk.cluster.master.context.nodeWatch
             #expect(await kinds(desk) == [])
             for _ in 0..<15 { watch.record([], at: .epoch) }
             #expect(await desk.done("status").output.contains("no node is alive"))
@@ -187,11 +195,11 @@ import Vocabulary
 
     @Test func `has that no runner answers, which no notifier could tell`() async throws {
         try await Desk.with { desk in
-            let node = try await desk.yard.open("n1")
+            let node = try await desk.cluster.open("n1")
             await node.join()
             await node.gossip.setFlags(.runnerUnresponsive)
             try await requireEventually { await kinds(desk) == ["runner-silent n1"] }
-            let parts = desk.yard.master.context
+            let parts = desk.cluster.master.context
             for _ in 0..<15 { parts.nodeWatch.record(parts.gossip.members, at: .epoch) }
             #expect(await desk.done("status").output.contains("no job can start: no node's runner"))
             await node.gossip.leave()
@@ -200,7 +208,7 @@ import Vocabulary
 
     @Test func `has the store, once it renews no node's session`() async throws {
         try await Desk.with { desk in
-            let nodes = [try await desk.yard.open("n1"), try await desk.yard.open("n2")]
+            let nodes = [try await desk.cluster.open("n1"), try await desk.cluster.open("n2")]
             for node in nodes { await node.join() }
             for (node, listed) in zip(nodes, ["session-lost n1", "store-trouble store"]) {
                 await node.gossip.setFlags(.sessionLost)
@@ -212,7 +220,7 @@ import Vocabulary
 
     @Test func `has that every node is drained`() async throws {
         try await Desk.with { desk in
-            let node = try await desk.yard.open("n1")
+            let node = try await desk.cluster.open("n1")
             await node.join()
             await node.gossip.setFlags(.draining)
             try await requireEventually {
@@ -224,7 +232,7 @@ import Vocabulary
 
     @Test func `has a node whose ends are late`() async throws {
         try await Desk.with { desk in
-            let node = try await desk.yard.open("n1")
+            let node = try await desk.cluster.open("n1")
             await node.join()
             await node.gossip.setFlags(.resultsDelayed)
             try await requireEventually { await kinds(desk).contains("ends-late n1") }
@@ -264,7 +272,7 @@ import Vocabulary
             let topic = Incident.Topic(.channelTrouble, "ops", in: "default")
             try await store(Incident(topic, since: .epoch, reason: reason), desk)
             #expect(await desk.done("channel list").errors.contains(reason))
-            let items = try await desk.yard.ask("GET", "/v1/attention").document.items("items")
+            let items = try await desk.cluster.ask("GET", "/v1/attention").document.items("items")
             #expect(items.compactMap { $0["channel"]?.string } == ["ops"])
             for command in ["status", "doctor"] {
                 #expect(await desk.rota(command).output.contains(reason), "\(command)")
@@ -274,7 +282,7 @@ import Vocabulary
 
     @Test func `is not cleared of a dead ping by a start`() async throws {
         try await Desk.with { desk in
-            try await desk.yard.make("nas", ["ping": ["period": "1h"]])
+            try await desk.cluster.make("nas", ["ping": ["period": "1h"]])
             let outcome = await desk.rota("job run nas")
             #expect(
                 outcome.code == .conflict && outcome.errors.contains("cannot be started manually")
@@ -284,19 +292,19 @@ import Vocabulary
 
     @Test func `hears through the inbox of an alert that nobody has answered`() async throws {
         try await Desk.with { desk in
-            let log = desk.yard.master.context.operations.messageLog
+            let log = desk.cluster.master.context.operations.messageLog
             var alert = Message(
                 key: [],
                 tenant: "default",
                 to: .init(channel: "phone", recipient: "+1"),
                 .init(),
-                at: desk.yard.master.context.clock.now
+                at: desk.cluster.master.context.clock.now
             )
             alert.alert = Message.Alert(lenient: ["incident": "i", "kind": "failed"])
-            try await Ledger(desk.yard.store).post(MessageKeys.writes(adding: alert, keep: nil))
+            try await Ledger(desk.cluster.store).post(MessageKeys.writes(adding: alert, keep: nil))
             for (status, ids) in [("completed", []), ("no-answer", [alert.id])] {
                 try await log.record(receipt: status, of: alert.id, at: .epoch)
-                let inbox = try await desk.yard.store.ledger(under: MessageKeys.inbox)
+                let inbox = try await desk.cluster.store.ledger(under: MessageKeys.inbox)
                 let names = inbox.map { String($0.key.dropFirst(MessageKeys.inbox.count)) }
                 #expect(names.compactMap(MessageKeys.unanswered) == ids)
             }

@@ -12,11 +12,11 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `The index of what comes next` {
     @Test func `keeps a job that it could not read, and says that it is not complete`() async throws
     {
-        let yard = try await ClusterYard()
-        try await yard.make("nightly")
-        let unreadable = try Replica(ReplicaSettings(path: yard.folder + "/closed.db"))
+        let cluster = try await MasterCluster()
+        try await cluster.make("nightly")
+        let unreadable = try Replica(ReplicaSettings(path: cluster.folder + "/closed.db"))
         await unreadable.close()
-        let parts = yard.master.context
+        let parts = cluster.master.context
         _ = await parts.tailer.catchUp()
         let index = UpcomingJobs(
             feed: parts.services.feed,
@@ -32,25 +32,25 @@ import Vocabulary
         let after = await index.order(of: "default", after: later, until: deadline)
         #expect(after.jobs == 1)
         #expect(!after.isComplete)
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test(arguments: [true, false])
     func `is complete only if it can read the calendars of its jobs`(canRead: Bool) async throws {
-        let yard = try await ClusterYard()
-        _ = try await yard.ask(
+        let cluster = try await MasterCluster()
+        _ = try await cluster.ask(
             "PUT",
             "/v1/calendars/days",
             ["spec": ["weekdays": ["mon"]]],
             headers: ["If-None-Match": "*"]
         )
-        try await yard.make(
+        try await cluster.make(
             "weekly",
             ["shell": "true", "schedule": "0 3 * * *", "calendar": ["only": "days"]]
         )
-        let closed = try Replica(ReplicaSettings(path: yard.folder + "/closed.db"))
+        let closed = try Replica(ReplicaSettings(path: cluster.folder + "/closed.db"))
         await closed.close()
-        let parts = yard.master.context
+        let parts = cluster.master.context
         _ = await parts.tailer.catchUp()
         let calendars = CalendarCache(replica: canRead ? parts.replica : closed)
         let index = UpcomingJobs(
@@ -62,6 +62,6 @@ import Vocabulary
         let found = await index.order(of: "default", after: SystemClock.wall, until: deadline)
         #expect(found.jobs == 1)
         #expect(found.isComplete == canRead)
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -142,15 +142,15 @@ import Vocabulary
             count: 3,
             reason: .paused
         )
-        let yard = try await ClusterYard()
-        try await yard.store.restore(past: [.skipped(UID("u"), key, skip)])
+        let cluster = try await MasterCluster()
+        try await cluster.store.restore(past: [.skipped(UID("u"), key, skip)])
         let edit = ObjectEdit(key: key, expecting: .absent, uid: UID("u"), change: .storing(job))
-        _ = try await yard.store.commit([edit], id: .random, author: "li")
-        try await requireEventually { try await yard.names() == ["j"] }
+        _ = try await cluster.store.commit([edit], id: .random, author: "li")
+        try await requireEventually { try await cluster.names() == ["j"] }
         #expect(
-            try await yard.ask("GET", "/v1/jobs/j/why?at=\(asked)").document.text("at") == asked
+            try await cluster.ask("GET", "/v1/jobs/j/why?at=\(asked)").document.text("at") == asked
         )
-        try await yard.end()
+        try await cluster.end()
     }
 
     @Test func `means the whole second itself if the job is due then and again within it`() throws {
@@ -242,7 +242,7 @@ import Vocabulary
             try BackfillOptions(BackfillRequest(checking: document)).check(at: now)
             return nil
         } catch {
-            return error.detail
+            return error.problem.detail
         }
     }
 

@@ -11,7 +11,7 @@ import Vocabulary
             let jobs: [Value] = (0..<200).map {
                 ["name": .string("db/\($0)"), "spec": ["shell": "true", "schedule": "@daily"]]
             }
-            _ = try await desk.yard.ask("POST", "/v1/apply", ["items": .array(jobs)])
+            _ = try await desk.cluster.ask("POST", "/v1/apply", ["items": .array(jobs)])
             let line = "window add '*' --for 24h --reason disk --no-alerts"
             #expect(await desk.done(line + " --plan").output.contains("201 starts to skip"))
             #expect(await desk.done("window list -o name").output == "")

@@ -40,7 +40,7 @@ import Vocabulary
             try await client.send("POST /logout").header("set-cookie")?.contains("Max-Age=0")
                 == true
         )
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `tell when a job is due, and how its runs have ended`() async throws {
@@ -74,15 +74,15 @@ import Vocabulary
             let page = try await client.send("POST /joblog/pageList", filter).json
             #expect(page.column("handleCode", of: "data") == codes, "\(filter)")
         }
-        try await client.desk.yard.end()
+        try await client.desk.cluster.end()
     }
 
     @Test func `do not count the jobs of workers`() async throws {
-        let yard = try await ClusterYard(compat: [.xxlJob])
+        let cluster = try await MasterCluster(compat: [.xxlJob])
         for name in ["a", "b", "c"] {
-            try await yard.make(name, ["worker": ["app": "shop", "handler": "close"]])
+            try await cluster.make(name, ["worker": ["app": "shop", "handler": "close"]])
             let key = ObjectKey(tenant: "default", kind: .job, name: name)
-            let record = try #require(try await yard.store.object(key))
+            let record = try #require(try await cluster.store.object(key))
             let padding = [UInt8](repeating: 0x20, count: Limits.unpagedJobsBytes / 3)
             let policy = ClaimPolicy(try JobDocument.decodeBody(record.body))
             let edit = ObjectEdit(
@@ -91,12 +91,17 @@ import Vocabulary
                 uid: record.uid,
                 change: .put(body: record.body + padding, policy: policy)
             )
-            _ = try await yard.store.commit([edit], id: RequestID(name), author: "li", posting: [])
+            _ = try await cluster.store.commit(
+                [edit],
+                id: RequestID(name),
+                author: "li",
+                posting: []
+            )
         }
-        try await yard.make("sweep", ["executor": ["app": "shop", "handler": "sweep", "id": 7]])
-        let token = try await yard.token(tenant: "default", role: .operator)
-        let answer = try await yard.ask("POST", "/compat/xxl-job/\(token)/jobinfo/pageList")
+        try await cluster.make("sweep", ["executor": ["app": "shop", "handler": "sweep", "id": 7]])
+        let token = try await cluster.token(tenant: "default", role: .operator)
+        let answer = try await cluster.ask("POST", "/compat/xxl-job/\(token)/jobinfo/pageList")
         #expect(answer.document["recordsTotal"] == 1, "\(answer.document)")
-        try await yard.end()
+        try await cluster.end()
     }
 }

@@ -7,7 +7,7 @@ enum YardStore {
 
     static let all: [Self] = [.sqlite, .postgres, .etcd]
 
-    /// That of an empty one; `nil`: a file in the yard's folder.
+    /// That of an empty one; `nil`: a file in the cluster's folder.
     func freshURL() throws -> String? {
         switch self {
         case .sqlite: nil

@@ -67,41 +67,41 @@ import Vocabulary
 
     @Test(arguments: Permission.allCases)
     func `whoever has too small a role`(permission: Permission) async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        let (head, words) = (await workshop.store.pulse().head, workshop.fleet.words)
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        let (head, words) = (await fixture.store.pulse().head, fixture.fleet.words)
         func kind(as role: Role) async -> Problem.Kind? {
             let caller = Caller(name: "li", tenant: "acme", role: role, clusterRole: role)
             do {
-                try await perform(permission, workshop.operations, as: caller)
+                try await perform(permission, fixture.operations, as: caller)
                 return nil
             } catch {
-                return error.kind
+                return error.problem.kind
             }
         }
         for role in Role.allCases where role < permission.role {
             #expect(await kind(as: role) == .notAllowed)
         }
-        #expect(await workshop.store.pulse().head == head)
-        #expect(await workshop.store.pendingStarts(in: nil, limit: 10).isEmpty)
-        #expect(workshop.fleet.words == words)
+        #expect(await fixture.store.pulse().head == head)
+        #expect(await fixture.store.pendingStarts(in: nil, limit: 10).isEmpty)
+        #expect(fixture.fleet.words == words)
         #expect(await kind(as: permission.role) != .notAllowed)
     }
 
     @Test func `whoever is of one tenant, where all share something`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.drains.drain(NodeName("n1"), as: .editor)
+            try await fixture.operations.drains.drain(NodeName("n1"), as: .editor)
         }
         #expect(problem?.kind == .notAllowed)
     }
 
     @Test func `what belongs to another tenant`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        let start = try await workshop.operations.runs.start("a", as: .editor)
-        let run = try await workshop.claim(start).grant.run
-        let operations = workshop.operations
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        let start = try await fixture.operations.runs.start("a", as: .editor)
+        let run = try await fixture.claim(start).grant.run
+        let operations = fixture.operations
         let pause = await #expect(throws: Problem.self) {
             try await operations.pauses.pause("a", as: .stranger)
         }
@@ -112,7 +112,7 @@ import Vocabulary
             try await operations.repairs.retry(run, as: .stranger)
         }
         #expect([pause, kill, retry].map(\.?.kind) == [.notFound, .notFound, .notFound])
-        #expect(try await workshop.pause(of: "a") == nil)
-        #expect(await workshop.store.run(run)?.kill == nil)
+        #expect(try await fixture.pause(of: "a") == nil)
+        #expect(await fixture.store.run(run)?.kill == nil)
     }
 }

@@ -10,12 +10,12 @@ import Vocabulary
 
 /// What these are to catch: a token of one app that reads, feeds or holds up what is another's.
 @Suite struct `A token that is held to an app` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let worker = Caller.of("billing", role: .worker)
     private let editor = Caller.of("billing", role: .editor)
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         try await shop.make("payroll")
         _ = try await shop.operations.manifests.apply(
             ["db", "billing/db"].map {

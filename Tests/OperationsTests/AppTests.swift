@@ -8,11 +8,11 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `The jobs of an app` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private var worker = Caller(name: "billing", tenant: "acme", role: .worker)
 
     init() throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         worker.app = "billing"
     }
 
@@ -82,7 +82,7 @@ import Vocabulary
         try await declare(both, build: 3)
         #expect(
             try await shop.operations.editor.job("a", tenant: "acme").job.pause(
-                at: Workshop.start.advanced(by: .seconds(1))
+                at: ServiceFixture.start.advanced(by: .seconds(1))
             ) == nil
         )
         await #expect(throws: Problem.self) { try await spec("b") }
@@ -111,7 +111,7 @@ import Vocabulary
             try await shop.pause(of: "b")?.until == nil && shop.fleet.words.last == "changed a b"
         )
         _ = try await shop.operations.apps.setPaused(false, app: "billing", as: .editor)
-        let later = Workshop.start.advanced(by: .seconds(1))
+        let later = ServiceFixture.start.advanced(by: .seconds(1))
         #expect(
             try await shop.operations.editor.job("a", tenant: "acme").job.pause(at: later)?.reason
                 == "audit"

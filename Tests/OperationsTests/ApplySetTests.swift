@@ -26,9 +26,9 @@ extension ManifestKind {
 
 @Suite struct `A set of manifests` {
     private static let kinds = ManifestKind.allCases
-    private let workshop: Workshop
+    private let fixture: ServiceFixture
 
-    init() throws { workshop = try Workshop() }
+    init() throws { fixture = try ServiceFixture() }
 
     private func all(_ name: String) -> [Value] { Self.kinds.map { $0.sample(name) } }
     private func job(_ name: String) -> Value { ManifestKind.job.sample(name) }
@@ -39,12 +39,12 @@ extension ManifestKind {
         _ marking: SetAssignment = SetAssignment(),
         pruning: [ManifestKind] = []
     ) async throws -> [ManifestStep] {
-        try await workshop.operations
+        try await fixture.operations
             .manifests.apply(manifests, pruning: Set(pruning), marking: marking, as: .editor).steps
     }
 
     private func record(_ kind: ManifestKind, _ name: String) async -> ObjectRecord? {
-        await workshop.store.object(ObjectKey(tenant: "acme", kind: kind.objectKind, name: name))
+        await fixture.store.object(ObjectKey(tenant: "acme", kind: kind.objectKind, name: name))
     }
 
     /// For each kind, the set of the object `name`: `-` for none, `gone` if it is not there.
@@ -89,7 +89,7 @@ extension ManifestKind {
             uid: Editor.newUID(),
             change: .put(body: body, policy: ClaimPolicy(job))
         )
-        _ = try await workshop.store.commit([edit], id: RequestID("r"), author: "ada")
+        _ = try await fixture.store.commit([edit], id: RequestID("r"), author: "ada")
         try await apply([self.job("kept")], SetAssignment("shop"), pruning: [.job])
         #expect(await set(of: .job, "late") == "gone")
     }
@@ -160,9 +160,9 @@ extension ManifestKind {
 
     @Test func `keeps a job that is edited, paused or given a follower`() async throws {
         try await apply([job("a")], SetAssignment("shop"))
-        let operations = workshop.operations
+        let operations = fixture.operations
         _ = try await operations.pauses.pause("a", reason: "disk", until: nil, as: .editor)
-        try await workshop.make("b", ["shell": "true", "after": "a"])
+        try await fixture.make("b", ["shell": "true", "after": "a"])
         _ = try await operations.jobs.replace(
             "a",
             with: ["shell": "false"],
@@ -176,7 +176,7 @@ extension ManifestKind {
     @Test func `gets a job back that is brought back`() async throws {
         try await apply([job("a"), job("b")], SetAssignment("shop"))
         try await apply([job("b")], SetAssignment("shop"), pruning: [.job])
-        _ = try await workshop.operations.jobs.rollBack("a", to: "1", as: .editor)
+        _ = try await fixture.operations.jobs.rollBack("a", to: "1", as: .editor)
         #expect(await set(of: .job, "a") == "shop")
     }
 
@@ -199,7 +199,7 @@ extension ManifestKind {
 
     @Test func `waits for members that could not read it, and keeps what it has`() async throws {
         try await apply([job("a")], SetAssignment("shop"))
-        workshop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        fixture.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) {
             try await apply([job("b")], SetAssignment("shop"))
         }
@@ -212,7 +212,7 @@ extension ManifestKind {
     @Test func `is in the audit log`() async throws {
         try await apply([job("a")])
         try await apply([job("a")], SetAssignment("shop"))
-        let entries = await workshop.store.ledger(in: LedgerRange(under: "audit/"), limit: 10)
+        let entries = await fixture.store.ledger(in: LedgerRange(under: "audit/"), limit: 10)
         let texts = entries.map { String(decoding: $0.value, as: UTF8.self) }
         #expect(texts.count { $0.contains(#"set: (default) → "shop""#) } == 1)
     }

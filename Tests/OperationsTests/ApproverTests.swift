@@ -7,14 +7,14 @@ import Vocabulary
 
 /// What these are to catch: a way to start a job that goes round the approval before it.
 @Suite struct `What follows an approval` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let ada = Caller(name: "ada", tenant: "acme", role: .operator)
     private let bo = Caller(name: "bo", tenant: "acme", role: .operator)
 
     private var operations: Operations { shop.operations }
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         try await shop.make("build", ["shell": "true"])
         try await shop.make("sign-off", ["after": "build", "approval": ["by": ["ada"]]])
         try await shop.make("release", ["after": "sign-off", "shell": "true"])
@@ -78,8 +78,8 @@ import Vocabulary
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
         try await shop.make("pay", ["after": "sign-off", "schedule": "@hourly", "shell": "true"])
         let options = BackfillOptions(
-            from: Workshop.start.advanced(by: .seconds(-7_200)),
-            to: Workshop.start
+            from: ServiceFixture.start.advanced(by: .seconds(-7_200)),
+            to: ServiceFixture.start
         )
         #expect(await refusal { try await operations.runs.start("pay", as: bo) } != "")
         #expect(

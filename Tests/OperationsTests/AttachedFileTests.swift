@@ -10,9 +10,9 @@ import Vocabulary
 
 @Suite struct `A job that brings files` {
     private static let script: Value = "#!/bin/sh\n"
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     private func faults(_ task: Value, besides others: Value = [:]) async -> String {
         do {

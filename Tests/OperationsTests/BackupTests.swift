@@ -7,13 +7,13 @@ import Vocabulary
 
 @Suite struct `The pages of a backup` {
     let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-    let old: Workshop
-    let new: Workshop
+    let old: ServiceFixture
+    let new: ServiceFixture
     let backup: Backup
     let restore: Restore
 
     init() throws {
-        (old, new) = (try Workshop(), try Workshop())
+        (old, new) = (try ServiceFixture(), try ServiceFixture())
         backup = try old.operations.backups.backup(as: admin)
         restore = try new.operations.backups.restore(as: admin)
     }
@@ -52,15 +52,15 @@ import Vocabulary
     @Test func `hold an instant that waits in a queue as skipped`() async throws {
         let job = try await old.make("a", ["shell": "true", "overlap": "queue"])
         let session = try await old.claim(old.operations.runs.start("a", as: .editor)).session
-        let due = Workshop.start.advanced(by: .milliseconds(1))
+        let due = ServiceFixture.start.advanced(by: .milliseconds(1))
         let run = PlannedRun(scheduledTime: due, run: RunID("queued"), cause: .schedule)
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .scheduledTimes(from: Workshop.start, to: due, runs: [run], skips: [])
+            subject: .scheduledTimes(from: ServiceFixture.start, to: due, runs: [run], skips: [])
         )
         _ = try await old.store.claim(session, id: RequestID("queue"), items: [item])
-        let skip = SkipRange(from: Workshop.start, through: due, count: 1, reason: .history)
+        let skip = SkipRange(from: ServiceFixture.start, through: due, count: 1, reason: .history)
         #expect(
             try await backup.skips(at: .init(job: nil)).skips == [.skipped(job.uid, job.key, skip)]
         )
@@ -149,7 +149,7 @@ import Vocabulary
         try await old.make("a")
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
-        let shop = try Workshop(storeFollowsClock: true)
+        let shop = try ServiceFixture(storeFollowsClock: true)
         let restore = try shop.operations.backups.restore(as: admin)
         shop.clock.advance(by: .seconds(7_200))
         let committed = shop.clock.now

@@ -11,7 +11,7 @@ import Vocabulary
     let root = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
 
     @Test func `is not made while a member would refuse it`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         shop.fleet.outdated.withLock { $0 = [NodeName("m2")] }
         let problem = await #expect(throws: Problem.self) {
             _ = try await shop.operations.tokens.create(scope, as: root)

@@ -9,13 +9,13 @@ import Vocabulary
     private static let mail: Value = ["type": "mail", "url": "smtp://127.0.0.1:9", "from": "a@b"]
     private static let alerts: Value = ["type": "alertmanager", "url": "http://127.0.0.1:9"]
 
-    private let workshop: Workshop
+    private let fixture: ServiceFixture
 
-    init() throws { workshop = try Workshop() }
+    init() throws { fixture = try ServiceFixture() }
 
     private func apply(_ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": "channel", "name": .string(name), "spec": spec]
-        _ = try await workshop.operations.manifests.apply([manifest], as: .editor)
+        _ = try await fixture.operations.manifests.apply([manifest], as: .editor)
     }
 
     @Test(arguments: [
@@ -25,7 +25,7 @@ import Vocabulary
     ])
     func `wait for the last member of release 0.2.0`(spec: Value) async throws {
         try await apply("earlier", spec)
-        workshop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        fixture.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) { try await apply("new", spec) }
         #expect(problem?.hint == "Update n2 first")
         try await apply("earlier", spec.with(["rate": 5]))

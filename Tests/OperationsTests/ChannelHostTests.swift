@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `A channel whose host a message would choose` {
     @Test func `is refused when it is written`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         func apply(_ url: Value) async throws {
             let spec: Value = ["type": "http", "url": url, "secret": "hunter2"]
             let manifest: Value = ["kind": "channel", "name": "chat", "spec": spec]

@@ -17,7 +17,7 @@ import Vocabulary
         ] as [([RunState], Bool, String)]
     )
     func `ends with its last attempt`(ends: [RunState], cancels: Bool, state: String) async throws {
-        let shop = try Workshop(storeFollowsClock: true)
+        let shop = try ServiceFixture(storeFollowsClock: true)
         let runs = shop.operations.runs
         try await shop.make("a", ["worker": task, "retries": 1])
         let time = try await runs.startFromCode("a", as: worker).key.scheduledTime
@@ -30,12 +30,12 @@ import Vocabulary
         do {
             let progress = try await runs.progress(of: "a", at: time, as: worker)
             found = if case .ended(let end, _) = progress { end.rawValue } else { "\(progress)" }
-        } catch { #expect(error.kind == .notFound) }
+        } catch { #expect(error.problem.kind == .notFound) }
         #expect(found == state)
     }
 
     @Test func `skips no approval, even one that anybody may give`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         try await shop.make("sign-off", ["approval": [:]])
         try await shop.make("a", ["worker": task, "after": ["sign-off"]])
         let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
@@ -43,7 +43,7 @@ import Vocabulary
     }
 
     @Test func `skips only jobs of its own app`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         try await shop.make("backup")
         try await shop.make("a", ["worker": task, "after": ["backup"]])
         try await shop.make("b", ["worker": task, "after": ["a"]])
@@ -53,7 +53,7 @@ import Vocabulary
     }
 
     @Test func `is recognized when it is repeated in a pause`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let (runs, id) = (shop.operations.runs, RequestID("once"))
         try await shop.make("a", ["worker": task])
         let first = try await runs.startFromCode("a", as: worker, id)

@@ -5,9 +5,9 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `A job that one build declares in several ways` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     /// Declares each of `hours` once a minute; returns the job's hour after each declaration.
     @discardableResult

@@ -9,10 +9,10 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `Processes that declare jobs under their names` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let worker = Caller.editor.asWorker(of: "billing")
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     private static func report(_ name: String, _ state: WorkerView.State = .idle) -> WorkerView {
         WorkerView { ($0.name, $0.state) = (name, OpenEnum(state)) }
@@ -134,7 +134,7 @@ import Vocabulary
     @Test func `cause few writes if a thousand are equal, and all own the job`() {
         var log = DeclarationLog()
         var writes = 0
-        var now = Workshop.start
+        var now = ServiceFixture.start
         for step in 0..<2_000 {
             let name = "p\(step % 1_000)"
             let code = Declaration(app: "x", build: 0, process: name, id: "1", specs: ["j": [:]])

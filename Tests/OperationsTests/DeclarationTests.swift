@@ -10,11 +10,11 @@ import Vocabulary
     /// The jobs that a process declares, by their letters, and its build.
     private typealias Process = (jobs: String, build: Int)
 
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private var worker = Caller(name: "billing", tenant: "acme", role: .worker)
 
     init() throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         worker.app = "billing"
     }
 
@@ -142,15 +142,15 @@ import Vocabulary
 
     @Test func `write nothing when they repeat within half a minute what they have said`() {
         var sets = DeclaredSets(nil)
-        sets.declare(["a"], of: 1, at: Workshop.start)
+        sets.declare(["a"], of: 1, at: ServiceFixture.start)
         let stored = sets.value
-        sets.declare(["a"], of: 1, at: Workshop.start.advanced(by: .seconds(29)))
+        sets.declare(["a"], of: 1, at: ServiceFixture.start.advanced(by: .seconds(29)))
         #expect(sets == DeclaredSets(stored))
     }
 
     @Test func `lose no job when they are of more kinds than are kept apart`() {
         var sets = DeclaredSets(nil)
-        for number in 0..<50 { sets.declare(["job-\(number)"], of: 1, at: Workshop.start) }
+        for number in 0..<50 { sets.declare(["job-\(number)"], of: 1, at: ServiceFixture.start) }
         #expect(sets.names.count == 50)
         #expect(sets.value.items("sets").count == 32)
     }

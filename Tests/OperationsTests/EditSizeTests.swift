@@ -6,10 +6,10 @@ import Testing
 import Vocabulary
 
 @Suite struct `What an edit comes to` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     /// Makes a job whose stored body has `bytes`, as a release without these limits would take it.
     private func make(_ name: String, _ spec: Value = [:], bytes: Int) async throws {
@@ -168,7 +168,7 @@ import Vocabulary
 
 @Suite struct `The ledger in a backup` {
     @Test func `comes in pages of few bytes, without what is one store's own`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let saved =
             ["a/1", "localize/1", "tenant/1"] + (100..<150).map { "version/\($0)" } + ["worker/1"]
         let body = [UInt8](repeating: 0x20, count: 10_000)

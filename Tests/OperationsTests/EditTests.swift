@@ -7,11 +7,11 @@ import Vocabulary
     private let other: Value = ["shell": "false", "schedule": "0 * * * *"]
 
     @Test func `that name no version build on what others did meanwhile`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        let first = try await workshop.make("a").version
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        let first = try await fixture.make("a").version
         func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
-            workshop.clock.interrupt {
+            fixture.clock.interrupt {
                 _ = try? await operations.pauses.pause("a", reason: "moving", as: .editor)
             }
             return
@@ -21,15 +21,15 @@ import Vocabulary
         let based = await #expect(throws: Problem.self) { try await replace(.versions([first])) }
         #expect(based?.kind == .changed)
         #expect(try await replace(.present).record.version == Version(4))
-        #expect(try await workshop.pause(of: "a")?.reason == "moving", "the pause was undone")
+        #expect(try await fixture.pause(of: "a")?.reason == "moving", "the pause was undone")
     }
 
     @Test func `that name an old version are refused, and say who was faster`() async throws {
-        let workshop = try Workshop()
-        let first = try await workshop.make("a").version
-        _ = try await workshop.operations.pauses.pause("a", as: .editor)
+        let fixture = try ServiceFixture()
+        let first = try await fixture.make("a").version
+        _ = try await fixture.operations.pauses.pause("a", as: .editor)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.jobs.patchJob(
+            try await fixture.operations.jobs.patchJob(
                 "a",
                 with: ["shell": "false"],
                 expecting: .versions([first]),
@@ -38,52 +38,52 @@ import Vocabulary
         }
         #expect(problem?.kind == .changed)
         #expect(problem?.extra["current_version"] == 2)
-        let record = try await workshop.operations.editor.job("a", tenant: "acme").record
+        let record = try await fixture.operations.editor.job("a", tenant: "acme").record
         #expect(record.version == Version(2))
     }
 
     @Test func `are made once under one id`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let once = Intent.change(RequestID("r1"))
-        let first = try await workshop.operations.jobs.add("a", other, as: .editor, once)
-        let again = try await workshop.operations.jobs.add("a", other, as: .editor, once)
+        let first = try await fixture.operations.jobs.add("a", other, as: .editor, once)
+        let again = try await fixture.operations.jobs.add("a", other, as: .editor, once)
         #expect(first.isNew && again.record == first.record)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.jobs.add("a", other, as: .editor)
+            try await fixture.operations.jobs.add("a", other, as: .editor)
         }
         #expect(problem?.kind == .nameTaken)
     }
 
     @Test func `change nothing on trial, and are refused as in earnest`() async throws {
-        let workshop = try Workshop()
-        let made = try await workshop.make("a")
-        let words = workshop.fleet.words
-        let tried = try await workshop.operations.pauses.pause(
+        let fixture = try ServiceFixture()
+        let made = try await fixture.make("a")
+        let words = fixture.fleet.words
+        let tried = try await fixture.operations.pauses.pause(
             "a",
             reason: "x",
             as: .editor,
             .dryRun
         )
         #expect(tried.version == Version(2))
-        _ = try await workshop.operations.jobs.remove(
+        _ = try await fixture.operations.jobs.remove(
             "a",
             expecting: .present,
             as: .editor,
             .dryRun
         )
-        #expect(try await workshop.operations.editor.record(made.key) == made)
-        #expect(workshop.fleet.words == words)
+        #expect(try await fixture.operations.editor.record(made.key) == made)
+        #expect(fixture.fleet.words == words)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.jobs.add("b", ["shel": "true"], as: .editor, .dryRun)
+            try await fixture.operations.jobs.add("b", ["shel": "true"], as: .editor, .dryRun)
         }
         #expect(problem?.errors.first?.pointer == "#/spec/shel")
     }
 
     @Test func `of what is not there say so, or make it`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let key = ObjectKey(tenant: "acme", kind: .job, name: "a")
         func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
-            try await workshop.operations
+            try await fixture.operations
                 .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
         let lacking = await #expect(throws: Problem.self) { try await replace(.present) }
@@ -97,33 +97,33 @@ import Vocabulary
     }
 
     @Test func `come with a word to the nodes`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        _ = try await workshop.operations.jobs.remove("a", expecting: .anything, as: .editor)
-        #expect(workshop.fleet.words == ["changed a", "changed a"])
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        _ = try await fixture.operations.jobs.remove("a", expecting: .anything, as: .editor)
+        #expect(fixture.fleet.words == ["changed a", "changed a"])
     }
 }
 
 @Suite struct Pauses {
     @Test func `end by reason, and a job runs when all have ended`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a")
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a")
         _ = try await operations.pauses.pause("a", reason: "disk", as: .editor)
         _ = try await operations.pauses.pause("a", reason: "audit", as: .editor)
         _ = try await operations.pauses.resume("a", from: "disk", as: .editor)
-        #expect(try await workshop.pause(of: "a")?.reason == "audit")
+        #expect(try await fixture.pause(of: "a")?.reason == "audit")
         let free = try await operations.pauses.resume("a", as: .editor)
-        #expect(try await workshop.pause(of: "a") == nil)
+        #expect(try await fixture.pause(of: "a") == nil)
         // What is not paused stays as it is.
         #expect(try await operations.pauses.resume("a", as: .editor) == free)
     }
 
     @Test func `that would be over already are refused`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.pauses.pause("a", until: Workshop.start, as: .editor)
+            try await fixture.operations.pauses.pause("a", until: ServiceFixture.start, as: .editor)
         }
         #expect(problem?.errors.first?.pointer == "#/until")
     }

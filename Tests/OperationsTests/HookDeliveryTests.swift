@@ -18,7 +18,7 @@ import Vocabulary
     }
 
     @Test func `that has proved nothing has the store asked ten times a second at most`() throws {
-        let desk = try Workshop().operations.timerBatcher
+        let desk = try ServiceFixture().operations.timerBatcher
         let admitted = (0..<1_000).filter {
             desk.allowsRefresh(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
         }
@@ -66,7 +66,7 @@ import Vocabulary
                 at: Self.now
             )
             return nil
-        } catch { return error.reason.code }
+        } catch { return error.problem.reason.code }
     }
 
     private func setting(

@@ -12,12 +12,12 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `A job's webhook` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let job: ObjectRecord
     private var operations: Operations { shop.operations }
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         let secret: Value = ["kind": "secret", "name": "word", "spec": ["value": "the right one"]]
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
         _ = try await shop.operations.manifests.apply([secret], as: admin)
@@ -32,7 +32,7 @@ import Vocabulary
     private static func apply(
         _ fields: [String: Value],
         with others: [String: Value] = [:],
-        in shop: Workshop
+        in shop: ServiceFixture
     ) async throws {
         let manifest: Value = ["name": "a", "spec": spec(fields).with(others)]
         _ = try await shop.operations.manifests.apply([manifest], as: .editor)
@@ -54,7 +54,7 @@ import Vocabulary
                 to: job.key
             )
             return (view.result.text, view.key ?? "")
-        } catch { return (error.reason.code, error.extra["timer"]?.string ?? "") }
+        } catch { return (error.problem.reason.code, error.problem.extra["timer"]?.string ?? "") }
     }
 
     private func change(

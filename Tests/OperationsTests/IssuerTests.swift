@@ -8,13 +8,13 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `A login` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
     private let local = Caller(name: "li", tenant: "acme", role: .admin)
     private let ada = AuditSource(name: "ada")
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     private func login() async throws -> Login {
         try await operations.accounts.state(of: .user("ada")).login
@@ -23,8 +23,8 @@ import Vocabulary
     /// Stores a password, a link and a session as release 0.2.0 does.
     private func storeOldLogin() async throws {
         let pass: Value = [
-            "id": "x", "created": .of(Workshop.start),
-            "expires": .of(Workshop.start.advanced(by: .seconds(60))),
+            "id": "x", "created": .of(ServiceFixture.start),
+            "expires": .of(ServiceFixture.start.advanced(by: .seconds(60))),
         ]
         let key = Account.user("ada").loginKey
         let ledger = Ledger(shop.store)

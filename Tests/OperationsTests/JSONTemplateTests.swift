@@ -7,10 +7,10 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `An edit with JSON in a template` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         try await shop.make("load")
     }
 

@@ -6,9 +6,9 @@ import Vocabulary
 @Suite struct `A repair days later` {
     private static let day = Duration.seconds(86_400)
 
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
-    init() throws { shop = try Workshop(storeFollowsClock: true) }
+    init() throws { shop = try ServiceFixture(storeFollowsClock: true) }
 
     @Test(arguments: [1, 24])
     func `counts on a serial chain having run in the time that a restore has lost`(
@@ -31,7 +31,7 @@ import Vocabulary
         try await shop.make("sync", ["shell": "true", "schedule": "0 6 * * *"])
         shop.clock.advance(by: Self.day)
         try await shop.skipUntilNow("sync")
-        let options = BackfillOptions(from: Workshop.start, to: shop.clock.now)
+        let options = BackfillOptions(from: ServiceFixture.start, to: shop.clock.now)
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         try await shop.pass(.succeeded)
         for edit in 0...JobSpec.eraLimit + 1 {

@@ -20,40 +20,40 @@ import Vocabulary
     }
 
     @Test func `are one revision, in any order`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let manifests = [job("a", ["calendar": ["except": ["days"]]]), calendar]
-        let before = await workshop.store.pulse().head.revision
-        let tried = try await workshop.operations.manifests.apply(manifests, as: .editor, .dryRun)
-        #expect(await workshop.store.pulse().head.revision == before)
-        let applied = try await workshop.operations.manifests.apply(manifests, as: .editor)
+        let before = await fixture.store.pulse().head.revision
+        let tried = try await fixture.operations.manifests.apply(manifests, as: .editor, .dryRun)
+        #expect(await fixture.store.pulse().head.revision == before)
+        let applied = try await fixture.operations.manifests.apply(manifests, as: .editor)
         #expect(actions(applied) == ["a: create", "days: create"])
         #expect(actions(tried) == actions(applied))
         #expect(applied.revision.sequence == before.sequence + 1)
-        let again = try await workshop.operations.manifests.apply(manifests, as: .editor)
+        let again = try await fixture.operations.manifests.apply(manifests, as: .editor)
         #expect(actions(again) == ["a: unchanged", "days: unchanged"])
         #expect(again.revision == applied.revision)
     }
 
     @Test func `are applied all or none, and every fault is told`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let manifests = [job("a"), job("b", ["scedule": 1]), job("C")]
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.manifests.apply(manifests, as: .editor)
+            try await fixture.operations.manifests.apply(manifests, as: .editor)
         }
         let pointers = problem?.errors.map(\.pointer)
         #expect(pointers == ["#/items/1/spec/scedule", "#/items/2/name"])
-        #expect(await workshop.store.snapshot(after: nil, limit: 10).records.isEmpty)
+        #expect(await fixture.store.snapshot(after: nil, limit: 10).records.isEmpty)
     }
 
     @Test func `delete what they do not name, unless they name no job`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        try await workshop.make("b")
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        try await fixture.make("b")
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.manifests.apply([calendar], pruning: [.job], as: .editor)
+            try await fixture.operations.manifests.apply([calendar], pruning: [.job], as: .editor)
         }
         #expect(problem == .wouldPruneAll(.job))
-        let applied = try await workshop.operations.manifests.apply(
+        let applied = try await fixture.operations.manifests.apply(
             [job("b")],
             pruning: [.job],
             as: .editor

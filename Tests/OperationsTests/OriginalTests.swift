@@ -7,11 +7,11 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `The document that a job came as` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let key = Caller.editor.job("pay")
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     private func adopt(_ document: Value) async throws {
         _ = try await operations.foreignJobs.putForeignJob(

@@ -8,10 +8,10 @@ import Vocabulary
 @Suite struct `The rows of an outbox` {
     private typealias Cells = [OutboxRow.Column: String]
 
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         for job in ["shop/mail", "bank/mail"] {
             try await shop.make(job, ["shell": "cat", "timers": [:]])
         }

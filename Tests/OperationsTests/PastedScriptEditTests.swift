@@ -12,7 +12,7 @@ import Vocabulary
         hasOldMember: Bool,
         warns: Bool
     ) async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         if hasOldMember { shop.fleet.outdated.withLock { $0 = [NodeName("n2")] } }
         let job: Value = ["name": "a", "spec": ["shell": .string("#!/bin/\(shell)\ntrue")]]
         let warnings = try await shop.operations.manifests.apply([job], as: .editor).steps.flatMap(

@@ -6,17 +6,17 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `The pauses of a job` {
-    private static let end = Workshop.start.advanced(by: .seconds(3_600))
+    private static let end = ServiceFixture.start.advanced(by: .seconds(3_600))
     private static let owned: [Pause.Part] = [
         .disabledByClient, .ofApp("billing"), .undeclared(by: "billing"),
         .ofWindow("w1", reason: "new disks", until: end, catchesUp: true),
         .ofWindow("w2", reason: "", until: end, catchesUp: false),
     ]
 
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         try await post(disabled: false)
     }
 
@@ -70,7 +70,7 @@ import Vocabulary
     @Test(arguments: owned.map { [$0] } + [owned])
     func `keep their owners in the list, and get them back from old text`(all: [Pause.Part]) throws
     {
-        var pause = Pause(all, since: Workshop.start)
+        var pause = Pause(all, since: ServiceFixture.start)
         let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))), pause: pause)
         #expect(try JobDocument.decodeBody(JobDocument.encodeBody(job)).pause?.storedParts == all)
         pause.storedParts = []

@@ -18,11 +18,11 @@ import Vocabulary
         clusterRole: .admin
     )
 
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     /// Commits the job `old` as releases up to 0.4.0 did, in a cluster that has had a node.
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         try await shop.store.post([.put(MessageKeys.notifier, Array("{}".utf8))])
         let editor = shop.operations.editor
         let job = Job(spec: try await editor.spec(Self.spec, tenant: "acme"))
@@ -34,7 +34,7 @@ import Vocabulary
     private func received(
         _ text: String = indented,
         by job: String = "old",
-        in other: Workshop? = nil
+        in other: ServiceFixture? = nil
     ) async throws -> String {
         let timers = (other ?? shop).operations.timers
         var request = TimerRequest()
@@ -128,7 +128,7 @@ import Vocabulary
 
     @Test(arguments: [("0.3.0", compact), ("0.4.0", indented), (rotaVersion, compact)])
     func `is restored with the form that it had`(release: String, wanted: String) async throws {
-        let new = try Workshop()
+        let new = try ServiceFixture()
         try await new.operations.payloadForms.recordDefault()
         let backup = try shop.operations.backups.backup(as: Self.admin)
         let restore = try new.operations.backups.restore(as: Self.admin)

@@ -7,7 +7,7 @@ import Vocabulary
 /// What these are to catch: a `uuid` that readers know, because it is the job's uid.
 @Suite struct `A ping job's own uid` {
     @Test func `is refused as its uuid`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let uid = try await shop.make("beat", ["ping": [:]]).uid
         let problem = await #expect(throws: Problem.self) {
             try await shop.operations.jobs.patchJob(
@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test func `is warned of where it is stored`() async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
         let record = try await shop.make("beat", ["ping": ["uuid": .string(uuid)]])
         let spec = try #require(record.jobSpec)

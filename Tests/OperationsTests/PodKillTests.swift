@@ -7,7 +7,7 @@ import Vocabulary
 @Suite struct `A second kill of a Pod` {
     @Test(arguments: [(true, RunState.lost), (false, .open)])
     func `gives its run up only if it is stuck`(isStuck: Bool, end: RunState) async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let pod: Value = ["spec": ["containers": [["name": "main"]]]]
         try await shop.make("a", ["pod": pod, "kill_grace": "1m", "node_loss": "retry(3)"])
         let run = try await shop.claim(shop.operations.runs.start("a", as: .editor)).grant.run

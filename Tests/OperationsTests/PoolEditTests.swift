@@ -7,7 +7,7 @@ import Vocabulary
 
 @Suite struct `Raising the limit of a pool` {
     @Test func `keeps the new place for the highest priority`() async throws {
-        let shop = try Workshop(storeFollowsClock: true)
+        let shop = try ServiceFixture(storeFollowsClock: true)
         func setLimit(_ limit: Value) async throws {
             let pool: Value = ["kind": "pool", "name": "db", "spec": ["limit": limit]]
             _ = try await shop.operations.manifests.apply([pool], as: .editor)
@@ -28,7 +28,9 @@ import Vocabulary
         // Both have waited for longer than a free place is kept.
         shop.clock.advance(by: .seconds(10))
         try await setLimit(2)
-        await #expect(throws: Workshop.Unclaimed.self) { _ = try await shop.claim(low, by: "n2") }
+        await #expect(throws: ServiceFixture.Unclaimed.self) {
+            _ = try await shop.claim(low, by: "n2")
+        }
         _ = try await shop.claim(high, by: "n3")
     }
 }

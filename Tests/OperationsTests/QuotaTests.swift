@@ -13,7 +13,7 @@ import Vocabulary
 private let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
 private let channel: Value = ["type": "sendmail", "to": "ada@example.com"]
 
-extension Workshop {
+extension ServiceFixture {
     fileprivate func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]
         _ = try await operations.manifests.apply([manifest], as: admin)
@@ -47,12 +47,12 @@ extension Workshop {
 }
 
 @Suite struct `The quotas of a tenant` {
-    private let workshop: Workshop
-    private var operations: Operations { workshop.operations }
+    private let fixture: ServiceFixture
+    private var operations: Operations { fixture.operations }
 
     init() async throws {
-        workshop = try Workshop()
-        try await workshop.apply(.channel, "ops", channel)
+        fixture = try ServiceFixture()
+        try await fixture.apply(.channel, "ops", channel)
     }
 
     @Test(arguments: Quota.allCases.filter { ![.running, .starts, .timers].contains($0) })
@@ -60,21 +60,21 @@ extension Workshop {
         let before = try await operations.editor.use(of: quota, in: "acme")
         let limit = before + (quota == .logBytes ? 100 << 20 : 1)
         try await operations.tenants.update(["quotas": [quota.rawValue: .of(limit)]], as: admin)
-        #expect(try await workshop.add("first", under: quota))
+        #expect(try await fixture.add("first", under: quota))
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.add("second", under: quota)
+            try await fixture.add("second", under: quota)
         }
         #expect(problem?.extra["quota"] == .string(quota.rawValue))
         #expect(try await operations.editor.use(of: quota, in: "acme") == limit)
         try await operations.tenants.update(["quotas": [quota.rawValue: .null]], as: admin)
-        #expect(try await workshop.add("second", under: quota))
+        #expect(try await fixture.add("second", under: quota))
     }
 
     @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
         // So that the tenant is over its quota, and not only at it.
-        try await workshop.apply(.channel, "spare", channel)
+        try await fixture.apply(.channel, "spare", channel)
         try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
-        try await workshop.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
+        try await fixture.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
         let manifests: [Value] = [
             ["kind": "calendar", "name": "days", "spec": ["weekdays": ["mon"]]],
             ["kind": "channel", "name": "more", "spec": channel],
@@ -88,18 +88,18 @@ extension Workshop {
     @Test func `count messages for an hour, each once, and all of a request or none`() async throws
     {
         try await operations.tenants.update(["quotas": ["messages": 2]], as: admin)
-        for _ in 1...3 { try await workshop.send(key: "same") }
+        for _ in 1...3 { try await fixture.send(key: "same") }
         let two = ["ada@example.com", "bob@example.com"]
-        await #expect(throws: Problem.self) { try await workshop.send(key: "two", to: two) }
-        #expect(try await workshop.store.ledger(under: MessageKeys.inbox).count == 1)
-        workshop.clock.advance(by: .seconds(3_600))
-        try await workshop.send(key: "two", to: two)
+        await #expect(throws: Problem.self) { try await fixture.send(key: "two", to: two) }
+        #expect(try await fixture.store.ledger(under: MessageKeys.inbox).count == 1)
+        fixture.clock.advance(by: .seconds(3_600))
+        try await fixture.send(key: "two", to: two)
     }
 
     @Test(arguments: [0, 10])
     func `count a mailing once that the store has interrupted`(stored: Int) async throws {
         try await operations.tenants.update(["quotas": ["messages": 30]], as: admin)
-        let now = workshop.clock.now
+        let now = fixture.clock.now
         let mailing = (0..<25).map { number in
             Message(
                 key: ["\(number)"],
@@ -109,28 +109,28 @@ extension Workshop {
                 at: now
             )
         }
-        let log = MessageLog(workshop.store)
+        let log = MessageLog(fixture.store)
         // What a first try has left behind.
         try await log.admit(mailing)
         for message in mailing.prefix(stored) {
-            try await workshop.store.post(MessageKeys.writes(adding: message, keep: nil))
+            try await fixture.store.post(MessageKeys.writes(adding: message, keep: nil))
         }
         try await log.post(mailing, keep: .seconds(60))
         #expect(try await log.messages(mailing.map(\.id)).count == 25)
         #expect(try await log.posted(by: "acme", at: now) == 25)
-        #expect(try await workshop.store.ledger(under: MessageKeys.posted).count == 1)
+        #expect(try await fixture.store.ledger(under: MessageKeys.posted).count == 1)
     }
 
     @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
         try await operations.tenants.update(["quotas": ["jobs": 3, "pools": 4]], as: admin)
-        let stored = try await Ledger(workshop.store).value("tenant/acme")
+        let stored = try await Ledger(fixture.store).value("tenant/acme")
         #expect(stored?["quotas"] == ["jobs": 3])
         #expect(try await operations.editor.tenant("acme").quotas == [.jobs: 3, .pools: 4])
     }
 
     @Test func `are refused while a member would not obey them`() async throws {
         try await operations.tenants.update(["quotas": ["pools": 4]], as: admin)
-        workshop.fleet.outdated.withLock { $0 = [NodeName("m2")] }
+        fixture.fleet.outdated.withLock { $0 = [NodeName("m2")] }
         let problem = await #expect(throws: Problem.self) {
             try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
         }
@@ -143,7 +143,7 @@ extension Workshop {
     @Test(arguments: TenantLimit.allCases)
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
         try await operations.tenants.update(["quotas": ["jobs": 9]], as: admin)
-        let now = workshop.clock.now
+        let now = fixture.clock.now
         let times = #""seen":"\#(now)","heard":"\#(now)""#
         let end = #""until":"2030-01-01T00:00:00Z""#
         let value = #"{"tenant":"acme",\#(times),\#(end),"plan":{"jobs":[],\#(end)}}"#
@@ -155,7 +155,7 @@ extension Workshop {
             case .executors: "local/executor/acme other "
             case .apps: LedgerKind.workerSets.key("acme ")
             }
-        try await workshop.store.post(
+        try await fixture.store.post(
             (1..<limit.count).map { .put(prefix + "\($0)", Array(value.utf8)) }
         )
         func add(_ name: String, as caller: Caller) async throws {
@@ -209,16 +209,16 @@ extension Workshop {
         }
         try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
         try await declare("gone")
-        workshop.clock.advance(by: .seconds(86_400))
-        let heard = Array(#"{"heard":"\#(workshop.clock.now)"}"#.utf8)
-        try await workshop.store.post(
+        fixture.clock.advance(by: .seconds(86_400))
+        let heard = Array(#"{"heard":"\#(fixture.clock.now)"}"#.utf8)
+        try await fixture.store.post(
             (2..<TenantLimit.apps.count).map {
                 .put(LedgerKind.workerSets.key("acme \($0)"), heard)
             }
         )
         try await declare("new")
         await #expect(throws: Problem.self) { try await declare("newer") }
-        let kept = try await Ledger(workshop.store).values(
+        let kept = try await Ledger(fixture.store).values(
             under: LedgerKind.workerCode.key(in: "acme")
         )
         #expect(kept.map(\.name) == ["busy", "new"])
@@ -239,10 +239,10 @@ extension Workshop {
     }
 
     @Test func `bound the starts that wait for one job`() async throws {
-        let job = try await workshop.make("tick", ["shell": "true", "schedule": "* * * * *"])
-        try await workshop.make("other")
+        let job = try await fixture.make("tick", ["shell": "true", "schedule": "* * * * *"])
+        try await fixture.make("other")
         func minute(_ number: Int) -> Instant {
-            Workshop.start.advanced(by: .seconds(-60 * number))
+            ServiceFixture.start.advanced(by: .seconds(-60 * number))
         }
         let waiting = (2...WaitingStarts.limit).reversed().map(minute)
         for start in stride(from: 0, to: waiting.count, by: BackfillOrder.limit) {
@@ -253,7 +253,7 @@ extension Workshop {
                 isRerun: false,
                 isDryRun: false
             )
-            _ = try await workshop.store.backfill(order, id: .random, author: "li")
+            _ = try await fixture.store.backfill(order, id: .random, author: "li")
         }
         _ = try await operations.runs.start("tick", as: admin)
         let byHand = await #expect(throws: Problem.self) {
@@ -281,8 +281,8 @@ extension Workshop {
         )
         _ = try await operations.runs.start("other", as: admin)
         // Nor does an instant that has run.
-        let first = try #require(await workshop.store.pendingStarts(of: job.uid).first)
-        try await workshop.finish(workshop.claim(first), as: .succeeded)
+        let first = try #require(await fixture.store.pendingStarts(of: job.uid).first)
+        try await fixture.finish(fixture.claim(first), as: .succeeded)
         _ = try await operations.runs.start("tick", as: admin)
         let options = BackfillOptions(from: first.key.scheduledTime, to: first.key.scheduledTime)
         #expect(
@@ -314,19 +314,19 @@ extension Workshop {
             try await operations.messages.notifierIncidents(of: tenant).map(\.tenant)
         }
         #expect(try await concerned("acme") == [])
-        workshop.clock.advance(by: .seconds(31))
+        fixture.clock.advance(by: .seconds(31))
         #expect(try await concerned("acme") == [nil])
         var record = NotifierRecord(nil)
         record.node = "n1"
-        record.lastActive = workshop.clock.now
-        record.record(failure: .relaying("something"), in: "other", at: workshop.clock.now)
-        try await workshop.store.post([.put(MessageKeys.notifier, record.bytes(nonce: "1"))])
+        record.lastActive = fixture.clock.now
+        record.record(failure: .relaying("something"), in: "other", at: fixture.clock.now)
+        try await fixture.store.post([.put(MessageKeys.notifier, record.bytes(nonce: "1"))])
         #expect(try await concerned("acme") == [])
         #expect(try await concerned(nil) == ["other"])
-        workshop.clock.advance(by: .seconds(3_600))
+        fixture.clock.advance(by: .seconds(3_600))
         #expect(try await concerned("other") == [nil])
         // A notifier of release 0.2.0 does not say when it has worked.
-        try await workshop.store.post([.put(MessageKeys.notifier, Array(#"{"node":"n1"}"#.utf8))])
+        try await fixture.store.post([.put(MessageKeys.notifier, Array(#"{"node":"n1"}"#.utf8))])
         #expect(try await concerned(nil) == [])
     }
 }

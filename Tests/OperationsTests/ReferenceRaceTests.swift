@@ -7,10 +7,10 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `An object that others may name` {
-    private let workshop: Workshop
-    private var operations: Operations { workshop.operations }
+    private let fixture: ServiceFixture
+    private var operations: Operations { fixture.operations }
 
-    init() throws { workshop = try Workshop() }
+    init() throws { fixture = try ServiceFixture() }
 
     @Test func `is not deleted if a job joins it, a pool, while the deletion is under way`()
         async throws
@@ -25,11 +25,9 @@ import Vocabulary
         let deletion = Editor.delete(pool, expecting: .version(pool.version))
         let job: Value = ["name": "late", "spec": ["shell": "true", "pool": "db"]]
         let problem = await #expect(throws: Problem.self) {
-            try await operations.editor.linking([deletion], in: "acme") {
-                _,
-                _ async throws in
+            try await operations.editor.linking([deletion], in: "acme") { _, _ in
                 _ = try await operations.manifests.apply([job], as: .editor)
-                throw .concurrentChange
+                throw Problem.concurrentChange
             }
         }
         #expect(problem?.detail == "The job late uses the pool db. Nothing was deleted.")

@@ -6,10 +6,10 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `Refused requests` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     private func refuse(_ source: RefusedRequests.Source, for subject: String) {
         operations.rejections.recordRefusal(

@@ -8,11 +8,11 @@ import Testing
 import Vocabulary
 
 @Suite struct `A removed tenant, while a member of 0.2.0 is left,` {
-    let shop: Workshop
+    let shop: ServiceFixture
     let root = Caller(name: "root", tenant: "bank", role: .admin, clusterRole: .admin)
 
     init() async throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         try await shop.operations.tenants.update([:], as: root)
         try await shop.operations.tenants.removeTenant(as: root)

@@ -11,10 +11,10 @@ import Vocabulary
 
 @Suite struct `Renaming a job` {
     private static let spec: Value = ["shell": "true", "schedule": "0 * * * *"]
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop(followsRenames: true) }
+    init() throws { shop = try ServiceFixture(followsRenames: true) }
 
     private func job(_ name: String) async throws -> (record: ObjectRecord, job: Job) {
         try await operations.editor.job(name, tenant: "acme")
@@ -69,7 +69,7 @@ import Vocabulary
         case "rename-in-window":
             var window = WindowRequest()
             window.jobs = ["a"]
-            window.until = Workshop.start.advanced(by: .seconds(7_200))
+            window.until = ServiceFixture.start.advanced(by: .seconds(7_200))
             _ = try await operations.windows.add(window, as: .editor, .once)
         default:
             var worker = Caller(name: "billing", tenant: "acme", role: .worker)
@@ -182,7 +182,7 @@ import Vocabulary
         #expect(try await operations.foreignJobs.clientWarnings(of: old.key).isEmpty)
         #expect(try await operations.foreignJobs.clientWarnings(of: new.key).count == 1)
         let history = try await operations.jobs.nameHistory(of: new)
-        #expect(history.names(on: RunTotals.day(of: Workshop.start)) == ["a", "b"])
+        #expect(history.names(on: RunTotals.day(of: ServiceFixture.start)) == ["a", "b"])
     }
 
     @Test(arguments: [true, false])

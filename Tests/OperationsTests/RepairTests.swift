@@ -6,13 +6,13 @@ import Vocabulary
 
 /// Where repairs and planned pauses meet drains, approvers, lost answers and older members.
 @Suite struct `The repair of a chain` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let ada = Caller(name: "ada", tenant: "acme", role: .operator)
     private let bo = Caller(name: "bo", tenant: "acme", role: .operator)
 
     private var operations: Operations { shop.operations }
 
-    init() throws { shop = try Workshop() }
+    init() throws { shop = try ServiceFixture() }
 
     @Test func `that is asked for again after a lost answer starts nothing more`() async throws {
         try await shop.make("close", ["shell": "true"])
@@ -83,7 +83,11 @@ import Vocabulary
         try await shop.make("sign-off", ["approval": [:]])
         let asked = try await shop.claim(operations.runs.start("sign-off", as: ada)).grant
         let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
-        _ = try await operations.drains.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
+        _ = try await operations.drains.drain(
+            NodeName("n1"),
+            deadline: ServiceFixture.start,
+            as: admin
+        )
         try await operations.drains.enforceDrainDeadlines()
         let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
         #expect(again.key.scheduledTime == asked.key.scheduledTime)
@@ -140,7 +144,7 @@ import Vocabulary
     {
         try await shop.make("a")
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        let start = Workshop.start.advanced(by: .seconds(3_600))
+        let start = ServiceFixture.start.advanced(by: .seconds(3_600))
         let end = start.advanced(by: .seconds(60))
         let problems = [
             await #expect(throws: Problem.self) {

@@ -6,14 +6,14 @@ import Vocabulary
 
 @Suite struct `Runs by hand` {
     @Test func `start once under one id, and not beside themselves`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a")
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a")
         let id = RequestID("r1")
         let start = try await operations.runs.start("a", as: .editor, id)
         #expect(try await operations.runs.start("a", as: .editor, id) == start)
-        #expect(await workshop.store.pendingStarts(in: "acme", limit: 10) == [start])
-        _ = try await workshop.claim(start)
+        #expect(await fixture.store.pendingStarts(in: "acme", limit: 10) == [start])
+        _ = try await fixture.claim(start)
         let busy = await #expect(throws: Problem.self) {
             try await operations.runs.start("a", as: .editor)
         }
@@ -21,42 +21,42 @@ import Vocabulary
     }
 
     @Test func `are killed by an order that the store keeps and the node hears`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        let run = try await workshop.claim(workshop.operations.runs.start("a", as: .editor)).grant
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        let run = try await fixture.claim(fixture.operations.runs.start("a", as: .editor)).grant
             .run
-        let killed = try await workshop.operations.runs.kill(run, grace: .seconds(3), as: .editor)
+        let killed = try await fixture.operations.runs.kill(run, grace: .seconds(3), as: .editor)
         #expect(killed.kill?.author == "li" && killed.kill?.grace == .seconds(3))
-        #expect(await workshop.store.run(run)?.kill == killed.kill)
-        #expect(workshop.fleet.words.last == "kill on n1")
+        #expect(await fixture.store.run(run)?.kill == killed.kill)
+        #expect(fixture.fleet.words.last == "kill on n1")
         // The first order counts.
-        let again = try await workshop.operations.runs.kill(run, grace: .seconds(9), as: .editor)
+        let again = try await fixture.operations.runs.kill(run, grace: .seconds(9), as: .editor)
         #expect(again.kill == killed.kill)
     }
 
     @Test func `are not retried under the name of a job that has gone`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a")
-        let claimed = try await workshop.claim(operations.runs.start("a", as: .editor))
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a")
+        let claimed = try await fixture.claim(operations.runs.start("a", as: .editor))
         func retry() async throws -> PendingStart {
             try await operations.repairs.retry(claimed.grant.run, as: .editor)
         }
         let open = await #expect(throws: Problem.self) { try await retry() }
         #expect(open?.kind == .conflict)
-        try await workshop.finish(claimed, as: .succeeded)
+        try await fixture.finish(claimed, as: .succeeded)
         #expect(try await retry().key.job == claimed.grant.key.job)
         _ = try await operations.jobs.remove("a", expecting: .present, as: .editor)
-        try await workshop.make("a")
+        try await fixture.make("a")
         let gone = await #expect(throws: Problem.self) { try await retry() }
         #expect(gone?.kind == .conflict)
-        #expect(await workshop.store.pendingStarts(in: "acme", limit: 10).isEmpty)
+        #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).isEmpty)
     }
 
     @Test func `can be taken back while they wait`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a", ["shell": "true", "overlap": "allow"])
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a", ["shell": "true", "overlap": "allow"])
         let pendingStarts = [
             try await operations.runs.start("a", as: .editor),
             try await operations.runs.start("a", as: .editor),
@@ -71,9 +71,9 @@ import Vocabulary
     }
 
     @Test func `are taken back in batches, by number and by time`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a", ["shell": "true", "overlap": "allow"])
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a", ["shell": "true", "overlap": "allow"])
         for _ in 0..<5 { _ = try await operations.runs.start("a", as: .editor) }
         var batches: [[Int]] = []
         for time in [Duration.zero, .seconds(3_600), .seconds(3_600)] {
@@ -89,22 +89,22 @@ import Vocabulary
     }
 
     @Test func `of the past start where none was, and on trial none does`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a")
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a")
         let hours = Duration.seconds(4 * 3_600)
         let options = BackfillOptions(
-            from: Workshop.start - hours,
-            to: Workshop.start
+            from: ServiceFixture.start - hours,
+            to: ServiceFixture.start
         )
         let tried = try await operations.backfills.backfill("a", options, as: .editor, .dryRun)
         #expect(tried.items.map(\.verdict) == Array(repeating: .starts, count: 5))
-        #expect(await workshop.store.pendingStarts(in: "acme", limit: 10).isEmpty)
+        #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).isEmpty)
         let once = Intent.change(RequestID("r1"))
         let done = try await operations.backfills.backfill("a", options, as: .editor, once)
         #expect(done.items == tried.items && done.id != nil && tried.id == nil)
         #expect(try await operations.backfills.backfill("a", options, as: .editor, once) == done)
-        #expect(await workshop.store.pendingStarts(in: "acme", limit: 10).count == 5)
+        #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).count == 5)
         let again = try await operations.backfills.backfill("a", options, as: .editor)
         #expect(again.items.map(\.verdict) == Array(repeating: .isInProgress, count: 5))
     }
@@ -121,15 +121,15 @@ import Vocabulary
         limit: Int?,
         pointer: String
     ) async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
         let options = BackfillOptions(
-            from: Workshop.start.advanced(by: .seconds(from)),
-            to: Workshop.start.advanced(by: .seconds(to)),
+            from: ServiceFixture.start.advanced(by: .seconds(from)),
+            to: ServiceFixture.start.advanced(by: .seconds(to)),
             limit: limit
         )
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.backfills.backfill("a", options, as: .editor)
+            try await fixture.operations.backfills.backfill("a", options, as: .editor)
         }
         #expect(problem?.errors.first?.pointer == pointer)
     }

@@ -28,12 +28,12 @@ import Vocabulary
         change: Value,
         result: Value
     ) async throws {
-        let workshop = try Workshop()
-        try await workshop.make("a")
-        try await workshop.make("b", ["shell": "date", "after": "a"])
+        let fixture = try ServiceFixture()
+        try await fixture.make("a")
+        try await fixture.make("b", ["shell": "date", "after": "a"])
         let spec: Value = ["shell": "date", "retries": 3, "after": ["a", "b"]]
-        try await workshop.make("c", spec)
-        let record = try await workshop.operations.jobs.patchJob(
+        try await fixture.make("c", spec)
+        let record = try await fixture.operations.jobs.patchJob(
             "c",
             with: .object([field: change]),
             expecting: .anything,
@@ -44,7 +44,7 @@ import Vocabulary
     }
 
     @Test func `keeps the limit of a tenant's retries`() async throws {
-        let operations = try Workshop().operations
+        let operations = try ServiceFixture().operations
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
         for retries in [3, ["backoff": "5s"]] as [Value] {
             try await operations.tenants.update(["defaults": ["retries": retries]], as: admin)

@@ -12,7 +12,7 @@ import Vocabulary
 ///
 /// Its switches have no default: whoever adds a kind has to say here how a tenant gets one.
 private struct Furnisher {
-    let shop: Workshop
+    let shop: ServiceFixture
     let tenant: String
     var uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
 
@@ -167,7 +167,7 @@ private struct Furnisher {
     }
 }
 
-extension Workshop {
+extension ServiceFixture {
     /// The ledger without the cluster's own records, which go on whatever tenants do.
     fileprivate func entries() async throws -> [String: [UInt8]] {
         let records: [LedgerKind] = [
@@ -187,12 +187,12 @@ extension Workshop {
 }
 
 @Suite struct `The removal of a tenant` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
     private let acme: Furnisher
     private var operations: Operations { shop.operations }
 
     init() throws {
-        shop = try Workshop()
+        shop = try ServiceFixture()
         acme = Furnisher(shop: shop, tenant: "acme")
     }
 

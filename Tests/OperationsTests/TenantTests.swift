@@ -9,15 +9,15 @@ import Vocabulary
     private let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
 
     @Test func `gets no more jobs than its quota, however many ask at once`() async throws {
-        let workshop = try Workshop()
-        try await workshop.operations.tenants.update(["quotas": ["jobs": 3]], as: admin)
+        let fixture = try ServiceFixture()
+        try await fixture.operations.tenants.update(["quotas": ["jobs": 3]], as: admin)
         await withDiscardingTaskGroup { group in
-            for number in 1...12 { group.addTask { _ = try? await workshop.make("j\(number)") } }
+            for number in 1...12 { group.addTask { _ = try? await fixture.make("j\(number)") } }
         }
-        let problem = await #expect(throws: Problem.self) { try await workshop.make("more") }
+        let problem = await #expect(throws: Problem.self) { try await fixture.make("more") }
         #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
-        try await workshop.operations.tenants.update(["quotas": ["jobs": 0]], as: admin)
-        _ = try await workshop.operations.manifests.apply(
+        try await fixture.operations.tenants.update(["quotas": ["jobs": 0]], as: admin)
+        _ = try await fixture.operations.manifests.apply(
             [["name": "only", "spec": ["shell": "true"]]],
             pruning: [.job],
             as: admin
@@ -25,15 +25,15 @@ import Vocabulary
     }
 
     @Test func `gets no more tokens or room for logs`() async throws {
-        let workshop = try Workshop()
+        let fixture = try ServiceFixture()
         let (operations, scope) = (
-            workshop.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
+            fixture.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
         )
         try await operations.tenants.update(
             ["quotas": ["tokens": 1, "log_bytes": "150MiB"]],
             as: admin
         )
-        _ = try await (workshop.make("a"), operations.tokens.create(scope, as: admin))
+        _ = try await (fixture.make("a"), operations.tokens.create(scope, as: admin))
         let logs = await #expect(throws: Problem.self) {
             try await operations.jobs.patchJob(
                 "a",
@@ -49,26 +49,26 @@ import Vocabulary
     }
 
     @Test func `gives its defaults to new jobs, and moves no old one`() async throws {
-        let workshop = try Workshop()
-        try await workshop.make("old", ["shell": "true"])
+        let fixture = try ServiceFixture()
+        try await fixture.make("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
-            try await workshop.operations.tenants.update(
+            try await fixture.operations.tenants.update(
                 ["defaults": ["time_zone": "Mars"]],
                 as: admin
             )
         }
-        try await workshop.operations.tenants.update(
+        try await fixture.operations.tenants.update(
             ["defaults": ["time_zone": "Asia/Tokyo"]],
             as: admin
         )
         for _ in 1...2 {
             for (name, zone) in [("old", "UTC"), ("new", "Asia/Tokyo")] {
-                _ = try await workshop.operations.manifests.apply(
+                _ = try await fixture.operations.manifests.apply(
                     [["name": .string(name), "spec": ["shell": "true"]]],
                     as: admin
                 )
                 #expect(
-                    try await workshop.operations.editor.job(name, tenant: "acme").job.spec.timeZone
+                    try await fixture.operations.editor.job(name, tenant: "acme").job.spec.timeZone
                         == zone
                 )
             }
@@ -76,9 +76,9 @@ import Vocabulary
     }
 
     @Test func `can ask who did what, and go back`() async throws {
-        let workshop = try Workshop()
-        let operations = workshop.operations
-        try await workshop.make("a", ["shell": "one"])
+        let fixture = try ServiceFixture()
+        let operations = fixture.operations
+        try await fixture.make("a", ["shell": "one"])
         _ = try await operations.jobs.patchJob(
             "a",
             with: ["shell": "two"],
@@ -96,13 +96,13 @@ import Vocabulary
                 ]
         )
         _ = try await operations.runs.kill(
-            try await workshop.claim(try await operations.runs.start("a", as: .editor)).grant.run,
+            try await fixture.claim(try await operations.runs.start("a", as: .editor)).grant.run,
             as: .editor
         )
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor, .dryRun)
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
         _ = try await operations.jobs.rollBack("a", to: "4", as: .editor)
-        #expect(try await workshop.pause(of: "a") != nil)
+        #expect(try await fixture.pause(of: "a") != nil)
         var (question, told) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {

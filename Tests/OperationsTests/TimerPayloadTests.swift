@@ -22,7 +22,7 @@ import Vocabulary
 
     @Test(arguments: ["12345678901234567890123", "1E400", #""\ud83d""#])
     func `is refused while a member could not read it`(text: String) async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         try await shop.make("remind", ["shell": "cat", "timers": [:]])
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let items = [TimerItem(.set, "a", request(text))]

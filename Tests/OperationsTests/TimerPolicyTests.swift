@@ -16,7 +16,7 @@ import Vocabulary
         policy: (spec: Value, warns: Bool),
         isJobStored: Bool
     ) async throws {
-        let shop = try Workshop()
+        let shop = try ServiceFixture()
         let job: Value = ["shell": "true", "timers": [:]]
         let channel: Value = ["type": "webhook", "url": "https://chat.example/say"]
         try await shop.make("plain")

@@ -12,11 +12,11 @@ private func admin(of tenant: String) -> Caller {
 }
 
 @Suite struct `The quota of users` {
-    private let workshop: Workshop
-    private var operations: Operations { workshop.operations }
+    private let fixture: ServiceFixture
+    private var operations: Operations { fixture.operations }
 
     init() async throws {
-        workshop = try Workshop()
+        fixture = try ServiceFixture()
         try await operations.tenants.update(["quotas": ["users": 1]], as: admin(of: "shop"))
     }
 
@@ -60,7 +60,7 @@ private func admin(of tenant: String) -> Caller {
         #expect(try await signIn("cy", to: "shop", "bank") != nil)
         #expect(try await users(of: "shop") == ["ada"])
         #expect(try await users(of: "bank") == ["cy"])
-        let audit = try await workshop.store.ledger(under: LedgerKind.audit.prefix)
+        let audit = try await fixture.store.ledger(under: LedgerKind.audit.prefix)
         #expect(
             audit.contains { String(decoding: $0.value, as: UTF8.self).contains("user.refuse") }
         )
@@ -85,7 +85,7 @@ private func admin(of tenant: String) -> Caller {
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) {
-            try await Ledger(workshop.store).post(late)
+            try await Ledger(fixture.store).post(late)
         }
     }
 

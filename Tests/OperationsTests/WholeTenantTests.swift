@@ -11,7 +11,7 @@ private func manifest(_ kind: String, _ name: String, _ spec: Value) -> Value {
     ["kind": .string(kind), "name": .string(name), "spec": spec]
 }
 
-extension Workshop {
+extension ServiceFixture {
     fileprivate func shown(_ kind: ObjectKind, _ name: String) async -> Value? {
         await store.object(ObjectKey(tenant: "acme", kind: kind, name: name))
             .map(ObjectDocument.value)
@@ -33,28 +33,28 @@ extension Workshop {
     private let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
     private let settings: Value = ["kind": "tenant", "spec": ["defaults": ["owner": "ops"]]]
     private let job = manifest("job", "a", ["shell": "true"])
-    private let workshop: Workshop
+    private let fixture: ServiceFixture
 
-    init() throws { workshop = try Workshop() }
+    init() throws { fixture = try ServiceFixture() }
 
     private func stored() async throws -> TenantSpec {
-        try await workshop.operations.editor.tenant("acme")
+        try await fixture.operations.editor.tenant("acme")
     }
 
     @Test func `gives its defaults to the jobs beside it, unless they decline`() async throws {
         let exact = job.with(["name": "b", "tenant_defaults": false])
-        let tried = try await workshop.operations.manifests.apply(
+        let tried = try await fixture.operations.manifests.apply(
             [job, settings],
             as: admin,
             .dryRun
         )
         #expect(tried.steps.map(\.action) == [.create, .create])
         #expect(try await stored().value["defaults"] == [:])
-        _ = try await workshop.operations.manifests.apply([job, exact, settings], as: admin)
+        _ = try await fixture.operations.manifests.apply([job, exact, settings], as: admin)
         #expect(try await stored().value["defaults"] == ["owner": "ops"])
-        #expect(await workshop.shown(.job, "a")?["spec"]?["owner"] == "ops")
-        #expect(await workshop.shown(.job, "b")?["spec"] == ["shell": "true"])
-        let again = try await workshop.operations.manifests.apply(
+        #expect(await fixture.shown(.job, "a")?["spec"]?["owner"] == "ops")
+        #expect(await fixture.shown(.job, "b")?["spec"] == ["shell": "true"])
+        let again = try await fixture.operations.manifests.apply(
             [job, exact, settings],
             as: admin
         )
@@ -64,41 +64,41 @@ extension Workshop {
     @Test func `means the same with an empty name as without one`() async throws {
         let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).encoded
         #expect(exported == settings.with(["name": ""]))
-        let ofEditor = try await workshop.operations.manifests.apply([exported], as: .editor)
+        let ofEditor = try await fixture.operations.manifests.apply([exported], as: .editor)
         #expect(ofEditor.steps.map(\.action) == [.unchanged])
-        _ = try await workshop.operations.manifests.apply([exported], as: admin)
+        _ = try await fixture.operations.manifests.apply([exported], as: admin)
         #expect(try await stored().value["defaults"] == ["owner": "ops"])
     }
 
     @Test func `is not applied where the commit of the others is refused`() async throws {
         let pooled = manifest("job", "a", ["shell": "true", "pool": "none"])
-        #expect(await workshop.problem(of: [settings, pooled], as: admin)?.kind == .fieldInvalid)
+        #expect(await fixture.problem(of: [settings, pooled], as: admin)?.kind == .fieldInvalid)
         #expect(try await stored().value["defaults"] == [:])
     }
 
     @Test func `changes nothing for an editor, who is refused if it names the tenant`() async throws
     {
-        let applied = try await workshop.operations.manifests.apply([settings, job], as: .editor)
+        let applied = try await fixture.operations.manifests.apply([settings, job], as: .editor)
         #expect(applied.steps.map(\.action) == [.unchanged, .create])
         #expect(applied.steps[0].warnings.first?.text.contains("only its admins") == true)
         let named = settings.with(["name": "acme"])
-        #expect(await workshop.problem(of: [named])?.kind == .notAllowed)
+        #expect(await fixture.problem(of: [named])?.kind == .notAllowed)
         var ofApp = admin
         ofApp.app = "billing"
-        #expect(await workshop.problem(of: [named], as: ofApp)?.kind == .notAllowed)
+        #expect(await fixture.problem(of: [named], as: ofApp)?.kind == .notAllowed)
         #expect(try await stored().value["defaults"] == [:])
     }
 
     @Test func `keeps quotas unless it has some, which take an admin of the cluster`() async throws
     {
         let limited: Value = ["kind": "tenant", "spec": ["quotas": ["jobs": 5]]]
-        #expect(await workshop.problem(of: [limited], as: admin)?.kind == .notAllowed)
-        _ = try await workshop.operations.manifests.apply([limited], as: root)
-        let applied = try await workshop.operations.manifests.apply([settings], as: admin)
+        #expect(await fixture.problem(of: [limited], as: admin)?.kind == .notAllowed)
+        _ = try await fixture.operations.manifests.apply([limited], as: root)
+        let applied = try await fixture.operations.manifests.apply([settings], as: admin)
         #expect(applied.steps.map(\.diff) == [[#"defaults.owner: (default) → "ops""#]])
         #expect(try await stored().quotas == [.jobs: 5])
         let bare: Value = ["kind": "tenant", "spec": ["quotas": .null]]
-        _ = try await workshop.operations.manifests.apply([bare], as: root)
+        _ = try await fixture.operations.manifests.apply([bare], as: root)
         #expect(try await stored().quotas == [.jobs: 5])
     }
 }
@@ -109,13 +109,13 @@ extension Workshop {
         "type": "dingtalk", "url": "sealed:https://chat.example.org", "secret": "sealed:hidden",
     ]
     private let plain: [String: Value] = ["url": "https://chat.example.org/t", "secret": "s3"]
-    private let workshop: Workshop
+    private let fixture: ServiceFixture
 
-    init() throws { workshop = try Workshop() }
+    init() throws { fixture = try ServiceFixture() }
 
     private func opened() async throws -> Channel? {
-        try await workshop.replica.messageRules(of: "acme")
-            .decrypted(key, by: workshop.fleet.vault)
+        try await fixture.replica.messageRules(of: "acme")
+            .decrypted(key, by: fixture.fleet.vault)
     }
 
     @Test func `keeps nothing out, and sends nothing until they are written`() async throws {
@@ -124,49 +124,49 @@ extension Workshop {
             manifest("policy", "p", ["when": "failed", "channel": "ops"]),
         ]
         for action in [Manifest.Action.create, .unchanged] {
-            let steps = try await workshop.operations.manifests.apply(manifests, as: .editor).steps
+            let steps = try await fixture.operations.manifests.apply(manifests, as: .editor).steps
             #expect(steps.map(\.action) == [action, action])
             #expect(steps[0].warnings.first?.text.contains("write url and secret") == true)
         }
         #expect(try await opened() == nil)
-        let status = await workshop.shown(.channel, "ops")?["status"]
+        let status = await fixture.shown(.channel, "ops")?["status"]
         #expect(status == ["missing_secrets": ["url", "secret"]])
         let whole = manifest("channel", "ops", sealed.with(plain))
         #expect(
-            try await workshop.operations.manifests.apply([whole], as: .editor).steps[0].warnings
+            try await fixture.operations.manifests.apply([whole], as: .editor).steps[0].warnings
                 == []
         )
         #expect(try await opened()?.secret == "s3")
-        #expect(await workshop.shown(.channel, "ops")?["status"] == nil)
+        #expect(await fixture.shown(.channel, "ops")?["status"] == nil)
     }
 
     @Test(arguments: ["url", "secret"])
     func `is refused for one that is no text, which is not quoted`(field: String) async {
         let number = manifest("channel", "ops", sealed.with(plain).with([field: 20_261_226]))
-        let faults = await workshop.problem(of: [number])?.errors
+        let faults = await fixture.problem(of: [number])?.errors
         #expect(faults?.map(\.detail) == ["this is not a string; write it in quotes"])
     }
 
     @Test func `tells a token of an app nothing by being unchanged`() async throws {
         let whole = manifest("channel", "ops", sealed.with(plain))
-        _ = try await workshop.operations.manifests.apply([whole], as: .editor)
+        _ = try await fixture.operations.manifests.apply([whole], as: .editor)
         var ofApp = Caller.editor
         ofApp.app = "billing"
-        #expect(await workshop.problem(of: [whole], as: ofApp)?.kind == .notAllowed)
+        #expect(await fixture.problem(of: [whole], as: ofApp)?.kind == .notAllowed)
     }
 
     @Test func `is refused with only some of them`() async throws {
         let half = manifest("channel", "ops", sealed.with(["secret": "s3"]))
-        #expect(await workshop.problem(of: [half])?.errors.map(\.pointer) == ["#/items/0/spec/url"])
+        #expect(await fixture.problem(of: [half])?.errors.map(\.pointer) == ["#/items/0/spec/url"])
     }
 
     @Test func `does not replace one that works`() async throws {
         let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
-        _ = try await workshop.operations.manifests.apply(
+        _ = try await fixture.operations.manifests.apply(
             [manifest("channel", "ops", files)],
             as: .editor
         )
-        let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
+        let problem = await fixture.problem(of: [manifest("channel", "ops", sealed)])
         #expect(
             problem?.errors.first?.detail.contains("can be kept only in the same cluster") == true
         )
@@ -191,17 +191,17 @@ extension Workshop {
             "message": ["channel": "old", "template": "old"],
         ]
     )
-    private let workshop: Workshop
+    private let fixture: ServiceFixture
 
     init() async throws {
-        workshop = try Workshop()
+        fixture = try ServiceFixture()
         let old = kept.dropLast().map { $0.with(["name": "old"]) } + [user]
-        _ = try await workshop.operations.manifests.apply(kept + old, as: .editor)
+        _ = try await fixture.operations.manifests.apply(kept + old, as: .editor)
     }
 
     @Test func `deletes users and what they use together, users first`() async throws {
         let all = ManifestKind.allCases
-        let applied = try await workshop.operations.manifests.apply(
+        let applied = try await fixture.operations.manifests.apply(
             kept,
             pruning: Set(all),
             as: .editor
@@ -209,7 +209,7 @@ extension Workshop {
         let deleted = applied.steps.filter { $0.action == .delete }
         #expect(deleted.map(\.subject) == all.reversed().map(Manifest.Subject.object))
         for kind in all {
-            #expect(await workshop.shown(kind.objectKind, "old")?["deleted"] == true)
+            #expect(await fixture.shown(kind.objectKind, "old")?["deleted"] == true)
         }
     }
 
@@ -217,7 +217,7 @@ extension Workshop {
     func `is refused for what stays in use`(kind: ManifestKind) async {
         let changed = user.with(["spec": user["spec"]?.with(["owner": "li"]) ?? .null])
         for manifests in [kept, kept + [changed]] {
-            let problem = await workshop.problem(of: manifests, pruning: [kind])
+            let problem = await fixture.problem(of: manifests, pruning: [kind])
             #expect(
                 problem?.detail == "The job old uses the \(kind.rawValue) old. Nothing was deleted."
             )
@@ -225,6 +225,6 @@ extension Workshop {
     }
 
     @Test func `is refused unless one of the kind is named`() async {
-        #expect(await workshop.problem(of: [user], pruning: [.policy]) == .wouldPruneAll(.policy))
+        #expect(await fixture.problem(of: [user], pruning: [.policy]) == .wouldPruneAll(.policy))
     }
 }

@@ -7,7 +7,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
-extension Workshop {
+extension ServiceFixture {
     fileprivate static func hour(_ number: Int) -> Instant {
         start.advanced(by: .seconds(number * 3_600))
     }
@@ -60,10 +60,10 @@ extension Workshop {
 }
 
 @Suite struct `A window` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     init() async throws {
-        shop = try Workshop(storeFollowsClock: true)
+        shop = try ServiceFixture(storeFollowsClock: true)
         for name in ["db/a", "db/b", "web"] { try await shop.make(name) }
     }
 
@@ -91,8 +91,8 @@ extension Workshop {
         let cases: [(String, (inout WindowRequest) -> Void)] = [
             ("list 1 to 50 names", { $0.jobs = [] }),
             ("No job matches d*x", { $0.jobs.append("d*x") }),
-            ("requires a later end time", { $0.until = Workshop.hour(1) }),
-            ("at most 28 days", { $0.until = Workshop.hour(700) }),
+            ("requires a later end time", { $0.until = ServiceFixture.hour(1) }),
+            ("at most 28 days", { $0.until = ServiceFixture.hour(700) }),
             ("7200 starts", { $0.jobs.append("tick") }),
             ("tock but not the first job of its chain, so 7200 runs", { $0.jobs.append("tock") }),
             ("only ada", { $0.jobs.append("ship") }),
@@ -153,10 +153,10 @@ extension Workshop {
 }
 
 @Suite struct `The catch-up of a window` {
-    private let shop: Workshop
+    private let shop: ServiceFixture
 
     init() async throws {
-        shop = try Workshop(storeFollowsClock: true)
+        shop = try ServiceFixture(storeFollowsClock: true)
         try await shop.make("sync")
     }
 
@@ -228,14 +228,14 @@ extension Workshop {
         #expect(
             try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"]
         )
-        let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2))
+        let options = BackfillOptions(from: ServiceFixture.hour(1), to: ServiceFixture.hour(2))
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
     }
 
     @Test func `drops none of the starts that an edit has added`() async throws {
-        try await shop.addWindow { $0.until = Workshop.hour(4) }
+        try await shop.addWindow { $0.until = ServiceFixture.hour(4) }
         try await edit(["schedule": "@every 1s"])
         try await shop.move(to: 4, skipping: ["sync"])
         #expect(try await shop.catchUp() == [])
@@ -256,7 +256,11 @@ extension Workshop {
         try await shop.addWindow()
         try await shop.move(to: 0)
         try await shop.make("later")
-        _ = try await shop.operations.pauses.pause("later", until: Workshop.hour(3), as: .editor)
+        _ = try await shop.operations.pauses.pause(
+            "later",
+            until: ServiceFixture.hour(3),
+            as: .editor
+        )
         _ = try await shop.operations.pauses.cancelPlannedPauses(of: "sync", as: .editor)
         _ = try await shop.operations.pauses.pause("held", as: .editor)
         try await shop.move(to: 3, skipping: ["sync", "later", "held"])
@@ -285,7 +289,11 @@ extension Workshop {
         _ = try await shop.operations.runs.start("sync", as: .editor)
         try await shop.pass(.succeeded)
         try await shop.move(to: 3)
-        _ = try await shop.operations.pauses.pause("load", until: Workshop.hour(4), as: .editor)
+        _ = try await shop.operations.pauses.pause(
+            "load",
+            until: ServiceFixture.hour(4),
+            as: .editor
+        )
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-awaits-pause"])
         try await shop.move(to: 4)
@@ -298,7 +306,7 @@ extension Workshop {
         try await shop.make("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.addWindow(["load"]) { request in
-            request.from = Workshop.hour(2).advanced(by: .milliseconds(4_800))
+            request.from = ServiceFixture.hour(2).advanced(by: .milliseconds(4_800))
             request.catchesUp = false
         }
         try await shop.move(to: 2)
@@ -312,12 +320,12 @@ extension Workshop {
 
     @Test(arguments: Other.allCases)
     func `leaves out just what another window has skipped`(_ other: Other) async throws {
-        if other != .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
+        if other != .earlier { try await shop.addWindow { $0.until = ServiceFixture.hour(4) } }
         let inner = try await shop.addWindow { request in
-            request.from = Workshop.hour(2)
+            request.from = ServiceFixture.hour(2)
             request.catchesUp = other == .catchingUp
         }
-        if other == .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
+        if other == .earlier { try await shop.addWindow { $0.until = ServiceFixture.hour(4) } }
         try await shop.move(to: 1)
         if other == .takenBack {
             _ = try await shop.operations.windows.endWindow(inner.id, as: .editor)
@@ -341,7 +349,7 @@ extension Workshop {
     @Test func `is not taken for done while a restore has yet to bring its jobs`() async throws {
         try await shop.addWindow()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-        let new = try Workshop(storeFollowsClock: true)
+        let new = try ServiceFixture(storeFollowsClock: true)
         try await new.move(to: 3)
         let backup = try shop.operations.backups.backup(as: admin)
         let restore = try new.operations.backups.restore(as: admin)
@@ -354,7 +362,11 @@ extension Workshop {
     @Test func `sends nothing into a chain of which a later job is still paused`() async throws {
         try await shop.make("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["sync"])
-        _ = try await shop.operations.pauses.pause("load", until: Workshop.hour(4), as: .editor)
+        _ = try await shop.operations.pauses.pause(
+            "load",
+            until: ServiceFixture.hour(4),
+            as: .editor
+        )
         try await shop.move(to: 3, skipping: ["sync"])
         #expect(try await shop.catchUp() == [])
         try await shop.move(to: 4)
@@ -368,7 +380,11 @@ extension Workshop {
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-in-doubt"])
-        let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
+        let options = BackfillOptions(
+            from: ServiceFixture.hour(1),
+            to: ServiceFixture.hour(2),
+            isAgain: true
+        )
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])

@@ -161,7 +161,14 @@ import Vocabulary
         let range = SkipRange(from: fixture.now, through: fixture.now, count: 1, reason: .after)
         fixture.postFact(
             .skipped(
-                .init(range, of: run.name, uid: run.key.job, job: job, step: step, at: fixture.now)
+                .init(
+                    range,
+                    of: run.name,
+                    uid: run.key.job,
+                    job: job,
+                    step: step.end,
+                    at: fixture.now
+                )
             )
         )
         fixture.pass(seconds: 60)

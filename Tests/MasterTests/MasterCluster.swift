@@ -19,7 +19,7 @@ import Vocabulary
 @testable import Master
 
 /// A master in this process, and members beside it that have no node on top of them.
-final class ClusterYard: Sendable {
+final class MasterCluster: Sendable {
     let folder: String
     let store: any LeaseStore
     private let storeURL: String

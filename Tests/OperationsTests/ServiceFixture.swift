@@ -14,7 +14,7 @@ import Sealing
 import Vocabulary
 
 /// What a test asks operations of.
-final class Workshop: Sendable {
+final class ServiceFixture: Sendable {
     static let start = Instant(unixSeconds: 1_767_225_600)
 
     let store: InMemoryLeaseStore
@@ -151,7 +151,7 @@ extension Caller {
 final class StandingClock: EditTime {
     private let interruption = Mutex<(@Sendable () async -> Void)?>(nil)
 
-    private let time = Mutex(Workshop.start)
+    private let time = Mutex(ServiceFixture.start)
 
     var now: Instant { time.withLock { $0 } }
 
