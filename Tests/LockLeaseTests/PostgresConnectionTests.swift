@@ -32,8 +32,15 @@ import Vocabulary
     }
 
     private func dropConnections() throws {
+        // Before PostgreSQL 14, pg_terminate_backend cannot wait for the end.
         try execute(
-            "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename='\(role)'"
+            """
+            DO $$ BEGIN LOOP
+                PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename='\(role)';
+                EXIT WHEN NOT FOUND;
+                PERFORM pg_sleep(0.01), pg_stat_clear_snapshot();
+            END LOOP; END $$
+            """
         )
     }
 
