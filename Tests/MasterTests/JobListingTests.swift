@@ -33,11 +33,8 @@ struct `The list of jobs` {
             "&sort=-next": "bca", "&sort=-name": "cba",
         ]
         for (filter, names) in cases {
-            #expect(
-                try await cluster.names("/v1/jobs?filter=" + filter.replacing(" ", with: "%20"))
-                    .joined() == names,
-                "\(filter)"
-            )
+            let path = "/v1/jobs?filter=" + filter.replacing(" ", with: "%20")
+            #expect(try await cluster.names(path).joined() == names, "\(filter)")
         }
         let page = try await cluster.ask(
             "GET",
@@ -67,12 +64,8 @@ struct `The list of jobs` {
             } == [1, 0, 0]
         )
         #expect(try await cluster.ask("GET", "/v1/attention").document.each("count").last == 1)
-        #expect(
-            try await cluster.ask("GET", "/v1/stats?job=a&days=2").document.each("failures")
-                .contains(
-                    1
-                )
-        )
+        let stats = try await cluster.ask("GET", "/v1/stats?job=a&days=2").document
+        #expect(stats.each("failures").contains(1))
         try await cluster.end()
     }
 

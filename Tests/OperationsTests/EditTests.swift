@@ -18,7 +18,9 @@ import Vocabulary
                 try await operations
                 .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
-        let based = await #expect(throws: Problem.self) { try await replace(.versions([first])) }
+        let based = await #expect(throws: Problem.self) {
+            try await asReported { try await replace(.versions([first])) }
+        }
         #expect(based?.kind == .changed)
         #expect(try await replace(.present).record.version == Version(4))
         #expect(try await fixture.pause(of: "a")?.reason == "moving", "the pause was undone")
@@ -29,12 +31,14 @@ import Vocabulary
         let first = try await fixture.make("a").version
         _ = try await fixture.operations.pauses.pause("a", as: .editor)
         let problem = await #expect(throws: Problem.self) {
-            try await fixture.operations.jobs.patchJob(
-                "a",
-                with: ["shell": "false"],
-                expecting: .versions([first]),
-                as: .editor
-            )
+            try await asReported {
+                try await fixture.operations.jobs.patchJob(
+                    "a",
+                    with: ["shell": "false"],
+                    expecting: .versions([first]),
+                    as: .editor
+                )
+            }
         }
         #expect(problem?.kind == .changed)
         #expect(problem?.extra["current_version"] == 2)
@@ -49,7 +53,7 @@ import Vocabulary
         let again = try await fixture.operations.jobs.add("a", other, as: .editor, once)
         #expect(first.isNew && again.record == first.record)
         let problem = await #expect(throws: Problem.self) {
-            try await fixture.operations.jobs.add("a", other, as: .editor)
+            try await asReported { try await fixture.operations.jobs.add("a", other, as: .editor) }
         }
         #expect(problem?.kind == .nameTaken)
     }

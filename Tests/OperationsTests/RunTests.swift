@@ -15,7 +15,7 @@ import Vocabulary
         #expect(await fixture.store.pendingStarts(in: "acme", limit: 10) == [start])
         _ = try await fixture.claim(start)
         let busy = await #expect(throws: Problem.self) {
-            try await operations.runs.start("a", as: .editor)
+            try await asReported { try await operations.runs.start("a", as: .editor) }
         }
         #expect(busy?.kind == .conflict)
     }

@@ -210,3 +210,8 @@ final class ListeningFleet: Fleet {
         await afterNextStarts.withLock { $0.take() }?()
     }
 }
+
+/// Calls a service, and throws its error as the router would report it.
+func asReported<Answer>(_ operation: () async throws -> Answer) async throws(Problem) -> Answer {
+    do { return try await operation() } catch { throw error.problem }
+}

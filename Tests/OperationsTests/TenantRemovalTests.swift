@@ -302,7 +302,7 @@ extension ServiceFixture {
         let writes = try await operations.editor.tenancy.admit(to: ["acme"])
         try await operations.tenants.removeTenant(as: acme.admin)
         await #expect(throws: Problem.concurrentChange) {
-            try await Ledger(shop.store).post(writes)
+            try await asReported { try await Ledger(shop.store).post(writes) }
         }
     }
 

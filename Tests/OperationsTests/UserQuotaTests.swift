@@ -85,7 +85,7 @@ private func admin(of tenant: String) -> Caller {
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) {
-            try await Ledger(fixture.store).post(late)
+            try await asReported { try await Ledger(fixture.store).post(late) }
         }
     }
 

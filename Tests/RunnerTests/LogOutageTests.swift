@@ -15,6 +15,18 @@ import Vocabulary
 struct LogOutageTests {
     private let sink = FlakySink()
 
+    @Test func `a new runner removes its predecessor's report of a failure at once`() throws {
+        let former = try RunFixture()
+        let file = URL(filePath: RunnerFile.logFailure.path(in: former.folder))
+        let folder = file.deletingLastPathComponent()
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        try Data("down".utf8).write(to: file)
+        let next = try RunFixture(folder: former.folder)
+        withExtendedLifetime((former, next)) {
+            #expect(!FileManager.default.fileExists(atPath: file.path))
+        }
+    }
+
     /// A task that goes on when the file is there.
     private func waiting(for file: String, then rest: String) -> RunOrder {
         .shell("echo before; while [ ! -e \(file) ]; do sleep 0.02; done; \(rest)") { spec in
@@ -269,6 +281,6 @@ struct LogOutageTests {
 
 extension RunManager {
     fileprivate var hasFailedAppend: Bool {
-        output.health.calls.failureCounts[.storeCall("append")] != nil
+        logWriter.health.calls.failureCounts[.storeCall("append")] != nil
     }
 }

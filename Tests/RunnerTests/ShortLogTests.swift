@@ -23,7 +23,7 @@ import Vocabulary
 
     /// As in a burst, however slow this machine is.
     private func start(_ order: RunOrder, in manager: isolated RunManager) {
-        manager.output.shortLogs.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
+        manager.logWriter.shortLogs.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
         manager.start(order)
     }
 
@@ -154,5 +154,5 @@ import Vocabulary
 }
 
 extension RunManager {
-    fileprivate var isSinkDegraded: Bool { output.isSinkDegraded }
+    fileprivate var isSinkDegraded: Bool { logWriter.isSinkDegraded }
 }

@@ -97,8 +97,8 @@ extension RunLogWriter {
 extension RunManager {
     /// Removes old logs, which also checks the log store while no task prints.
     func pruneLogs(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        try await output.callLogStore(.loop("prune"), isSlow: true) {
-            try await output.sink.prune(policy)
+        try await logWriter.callLogStore(.loop("prune"), isSlow: true) {
+            try await logWriter.sink.prune(policy)
         }
     }
 }

@@ -41,7 +41,7 @@ extension RunLogWriter {
             || withManager({ $0.runs.isEmpty })
         {
             shortLogs.isWriting = true
-            manager.spawn { await $0.output.writeShortLogs() }
+            manager.spawn { await $0.logWriter.writeShortLogs() }
         } else if exchange(&shortLogs.delayed, with: first) != first {
             schedule(after: Self.commitDelay) {
                 $0.storeShortLogs(isOverdue: $0.shortLogs.waiting.first?.run == first)
@@ -60,7 +60,7 @@ extension RunLogWriter {
         withManager { manager in
             manager.batchingJournalWrites {
                 for log in batch {
-                    manager.output.endShortLog(of: log.run, isStored: isStored)
+                    manager.logWriter.endShortLog(of: log.run, isStored: isStored)
                     manager.releaseReport(of: log.run)
                 }
             }

@@ -32,10 +32,10 @@ final class RunLogWriter {
     var isSinkDegraded = false
     private var isFlushArmed = false
 
-    init(for manager: RunManager, to sink: any LogSink, dataFolder: String, log: DaemonLog) {
+    init(for manager: RunManager, to sink: any LogSink, health: LogStoreHealth, log: DaemonLog) {
         self.manager = manager
         self.sink = sink
-        health = LogStoreHealth(dataFolder: dataFolder, log: log)
+        self.health = health
         self.log = log
     }
 
@@ -57,7 +57,7 @@ final class RunLogWriter {
 
     /// Calls `body` on the manager's loop after `delay`, unless the manager is gone by then.
     func schedule(after delay: Duration, _ body: @escaping @Sendable (RunLogWriter) -> Void) {
-        withManager { $0.schedule(after: delay) { body($0.output) } }
+        withManager { $0.schedule(after: delay) { body($0.logWriter) } }
     }
 
     /// Adds task output to the log, and stops reading from the task while too much is buffered.
@@ -132,7 +132,7 @@ final class RunLogWriter {
             let work = output.next(at: SystemClock.monotonic)
         else { return }
         output.isWriting = true
-        manager.spawn { await $0.output.write(work, of: run) }
+        manager.spawn { await $0.logWriter.write(work, of: run) }
     }
 
     private func write(_ first: RunLog.Work, of run: RunID) async {
@@ -167,7 +167,7 @@ final class RunLogWriter {
         if logs[run]?.isComplete == true {
             forgetLog(of: run)
         } else if let due = logs[run]?.retryAt {
-            withManager { $0.schedule(at: due) { $0.output.write(run) } }
+            withManager { $0.schedule(at: due) { $0.logWriter.write(run) } }
         } else if logs[run]?.hasPendingFacts == true {
             scheduleFlush()
         }

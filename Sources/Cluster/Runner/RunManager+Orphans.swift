@@ -34,7 +34,9 @@ extension RunManager {
             folders.removeLeftovers()
             containers.removeLeftovers()
         }
-        let entries = journal.entries.filter { runs[$0.run] == nil && output.logs[$0.run] == nil }
+        let entries = journal.entries.filter {
+            runs[$0.run] == nil && logWriter.logs[$0.run] == nil
+        }
         let groups = host.cgroups?.folders ?? []
         guard !entries.isEmpty || !groups.isEmpty else { return 0 }
         for entry in entries {
@@ -42,7 +44,7 @@ extension RunManager {
             keep(report, of: order)
             let note = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             let text = "the runner stopped before it had written all of this log\(note)"
-            output.endLog(leftOpenBy: order, as: report.state, closingWith: text)
+            logWriter.endLog(leftOpenBy: order, as: report.state, closingWith: text)
         }
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
@@ -73,7 +75,7 @@ extension RunManager {
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
             conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
-            return output.endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
+            return logWriter.endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
@@ -91,7 +93,7 @@ extension RunManager {
             note: unconfirmedEnd?.note
         )
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
-        output.endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
+        logWriter.endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
     }
 
     /// Why `task` may still be running elsewhere after its runner and local processes are gone.

@@ -49,7 +49,7 @@ extension RunManager {
     ///
     /// A restarted runner recovers any run that is still in the journal.
     func dropFromJournal(of run: RunID) {
-        guard unrecorded[run] == nil, runs[run] == nil, !output.hasWrites(for: run)
+        guard unrecorded[run] == nil, runs[run] == nil, !logWriter.hasWrites(for: run)
         else { return }
         batchingJournalWrites { journal.forget(run) }
     }
@@ -78,11 +78,11 @@ extension RunManager {
     /// - Returns: `false` if the report has nothing to wait for.
     func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
         let run = runReport.run
-        let isShort = output.hasShortLog(of: run)
-        guard isShort || output.sink.isShared && output.logs[run]?.isFailing == false else {
+        let isShort = logWriter.hasShortLog(of: run)
+        guard isShort || logWriter.sink.isShared && logWriter.logs[run]?.isFailing == false else {
             return false
         }
-        let timeout = output.sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
+        let timeout = logWriter.sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
         heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
         if !exchange(&isReportWatchArmed, with: true) {
             schedule(after: Self.reportTimeout) { $0.releaseOverdueReports() }
@@ -98,7 +98,7 @@ extension RunManager {
     private func releaseOverdueReports() {
         let now = SystemClock.monotonic
         for (run, held) in heldReports where held.until <= now {
-            if held.isShort { output.isSinkDegraded = true }
+            if held.isShort { logWriter.isSinkDegraded = true }
             releaseReport(of: run)
         }
         guard let next = heldReports.values.map(\.until).min() else {

@@ -86,7 +86,7 @@ extension RunManager {
             guard manager.runs[run] != nil, let why = manager.starts.tasks[run]?.obstacle else {
                 return
             }
-            manager.output.addNote(why.text, in: run)
+            manager.logWriter.addNote(why.text, in: run)
         }
     }
 
@@ -113,7 +113,7 @@ extension RunManager {
 
     private func adopt(_ prepared: PreparedTask, as entry: Active) throws(SpawnError) {
         let run = entry.order.grant.run
-        output.logs[run]?.hide(prepared.hidden.map { Array($0.utf8) })
+        logWriter.logs[run]?.hide(prepared.hidden.map { Array($0.utf8) })
         entry.task = try makeTask(prepared)
         log.debug("run.started", ["run": run.text, "job": entry.order.name.description])
         guard let leader = entry.task?.processID.flatMap(ProcessTable.entry(of:)) else { return }

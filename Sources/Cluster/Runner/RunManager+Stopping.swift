@@ -57,7 +57,7 @@ extension RunManager {
     /// Resumes the callers waiting for shutdown, once every run is reported and every log closed.
     func releaseStopWaiters() {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
-        guard output.logs.isEmpty else {
+        guard logWriter.logs.isEmpty else {
             // An unresponsive sink must not block shutdown forever.
             return schedule(after: .seconds(5)) { $0.abandonLogs() }
         }
@@ -65,9 +65,9 @@ extension RunManager {
     }
 
     private func abandonLogs() {
-        guard isStopping, runs.isEmpty, !output.logs.isEmpty else { return }
-        log.warning("log.abandoned", ["count": "\(output.logs.count)"])
-        output.logs = [:]
+        guard isStopping, runs.isEmpty, !logWriter.logs.isEmpty else { return }
+        log.warning("log.abandoned", ["count": "\(logWriter.logs.count)"])
+        logWriter.logs = [:]
         releaseStopWaiters()
     }
 }

@@ -62,7 +62,7 @@ extension RunManager {
             return ExecutorRun(try ExecutorCall(task, in: context), emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            output.addNote(
+            logWriter.addNote(
                 "waiting for approval: rota run approve \(run), or rota run refuse",
                 in: run
             )

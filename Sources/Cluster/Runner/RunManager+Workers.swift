@@ -39,7 +39,7 @@ extension RunManager {
         entry.lease = WorkerLease(app: app, fence: order.grant.fence, inheritedAt: death)
         entry.isSuccessBarred = isSuccessBarred
         runs[run] = entry
-        output.logs[run] = RunLog(continuing: order)
+        logWriter.logs[run] = RunLog(continuing: order)
         handle(.inherited, for: run)
         armLeaseCheck()
     }
@@ -63,10 +63,10 @@ extension RunManager {
             }
             if isNew, let owner = entry.lease?.owner {
                 // The facts of an inherited run are already stored, and must not be replaced.
-                if wasUnstarted { output.logs[run]?.record(build: owner.build) }
-                output.addNote("runs in \(owner.name), build \(owner.build)", in: run)
+                if wasUnstarted { logWriter.logs[run]?.record(build: owner.build) }
+                logWriter.addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
-            if !outcome.output.isEmpty { output.collect(outcome.output, from: .out, of: run) }
+            if !outcome.output.isEmpty { logWriter.collect(outcome.output, from: .out, of: run) }
             let isVoid = outcome.end?.state.isSuccessful == true && entry.isSuccessBarred
             if let end = outcome.end, end.state == .lost || isVoid {
                 handle(.ended(.cancelled(end.reason)), for: run)

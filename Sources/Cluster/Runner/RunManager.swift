@@ -66,8 +66,8 @@ package actor RunManager: EventLoopActor {
     /// What the host gives each tenant, for the runs that start together; `nil` between batches.
     private var batchHosts: [String: TenantHost]?
     var runs: [RunID: Active] = [:]
-    private let makeOutput: @Sendable (RunManager) -> RunLogWriter
-    lazy var output = makeOutput(self)
+    private let makeLogWriter: @Sendable (RunManager) -> RunLogWriter
+    lazy var logWriter = makeLogWriter(self)
     /// Reports that are journaled but held back until their logs are stored.
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
     var isReportWatchArmed = false
@@ -133,7 +133,9 @@ package actor RunManager: EventLoopActor {
             takeSnapshot: takeSnapshot,
             takeOrphanSnapshot: takeOrphanSnapshot
         )
-        makeOutput = { RunLogWriter(for: $0, to: sink, dataFolder: dataFolder, log: log) }
+        // Made at once, since it removes the previous runner's report of a failing log store.
+        let health = LogStoreHealth(dataFolder: dataFolder, log: log)
+        makeLogWriter = { RunLogWriter(for: $0, to: sink, health: health, log: log) }
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
         fitness = HostFitness(
@@ -147,7 +149,7 @@ package actor RunManager: EventLoopActor {
     /// The orders of the runs that have not been reported.
     package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
     /// Whether a log is still being written.
-    package var isWriting: Bool { !output.logs.isEmpty }
+    package var isWriting: Bool { !logWriter.logs.isEmpty }
 
     /// Starts a run if the session is trusted; a repeated order is ignored.
     ///
@@ -197,7 +199,7 @@ package actor RunManager: EventLoopActor {
             rules.timeout = max(.milliseconds(1), SystemClock.wall.duration(to: deadline))
         }
         runs[run] = Active(order: order, machine: RunMachine(rules))
-        output.beginLog(of: order)
+        logWriter.beginLog(of: order)
         if isStopping {
             handle(.shutdown(grace: .zero), for: run)
         } else if let kill = earlyKills[run] {
@@ -282,7 +284,7 @@ package actor RunManager: EventLoopActor {
                 handle(.leftovers(names), for: run)
             case .leave: runs[run]?.task?.leave()
             case .closeOutput: runs[run]?.task?.closeOutput()
-            case .note(let text): output.addNote(text, in: run)
+            case .note(let text): logWriter.addNote(text, in: run)
             case .wake(let due):
                 entry.wakes.append(due)
                 arm(for: due)
@@ -320,10 +322,10 @@ package actor RunManager: EventLoopActor {
         switch event {
         case .output(let stream, let bytes):
             if stream != .note { runs[run]?.machine.search(bytes, isError: stream == .err) }
-            output.collect(bytes, from: stream, of: run)
+            logWriter.collect(bytes, from: stream, of: run)
         case .result(let name, let value):
-            output.logs[run]?.record(result: name, value)
-            if !value.isEmpty { output.addNote("\(name) \(value)", in: run) }
+            logWriter.logs[run]?.record(result: name, value)
+            if !value.isEmpty { logWriter.addNote("\(name) \(value)", in: run) }
         case .retry(let advice): runs[run]?.retry = advice
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
@@ -335,7 +337,7 @@ package actor RunManager: EventLoopActor {
     {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
-        let runLog = output.logs[run]
+        let runLog = logWriter.logs[run]
         let whole = reported.adding(note: runLog?.loss.map(Reason.relaying))
         let ending = whole.masked { runLog?.masked($0) ?? $0 }
         log.debug(
@@ -345,25 +347,25 @@ package actor RunManager: EventLoopActor {
         var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
         report.isSilent = state.isSuccessful && runLog?.isHeldBack == true
-        if report.isSilent { output.logs[run] = nil }
+        if report.isSilent { logWriter.logs[run] = nil }
         if !report.isSilent, let results = runLog?.results(at: SystemClock.wall) {
             report.results = results.travelling
             report.dropped = results.dropped
         }
         // Results that are not passed on matter only if a job follows, which the store decides.
         for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
-            output.addNote("the result \(name) \(loss.reason.text)", in: run)
+            logWriter.addNote("the result \(name) \(loss.reason.text)", in: run)
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if state == .failed, entry.machine.forbidsRetry { report.retry = .never }
         if entry.lease?.isInherited == true {
-            output.addNote(
+            logWriter.addNote(
                 state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending),
                 in: run
             )
         }
         runLog?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
-        output.endLog(of: run)
+        logWriter.endLog(of: run)
         conclude(report, of: entry.order)
         releaseStopWaiters()
     }

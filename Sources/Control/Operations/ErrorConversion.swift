@@ -8,7 +8,7 @@ package import Vocabulary
 extension Error {
     /// This error as the API reports it; one of an unknown type is a 503.
     ///
-    /// Services and routes throw whatever they meet, and the router converts it. Code that handles
+    /// Services and routes let errors propagate, and the router converts them. Code that handles
     /// one kind of refusal uses this too, so that it sees what the caller would have seen.
     package var problem: Problem {
         switch self {

@@ -17,7 +17,7 @@ package final class HistoryWitness: Sendable {
     }
 
     private struct State {
-        /// How many entries are kept before the older ones are dropped.
+        /// How many requests one generation holds.
         private static let generationSize = 5_000
 
         /// The furthest point that the store is known to have reached.

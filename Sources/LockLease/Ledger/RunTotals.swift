@@ -134,7 +134,7 @@ extension LedgerFeedReader {
 }
 
 extension LeaseStore {
-    /// How many keys one pass adds up at most.
+    /// The number of keys at which a pass stops taking batches.
     private static var keysPerPass: Int { 500 }
 
     /// Adds new events to the totals exactly once, even if several members call this.

@@ -20,7 +20,7 @@ package struct TimerPage: Sendable {
 }
 
 extension TimerData {
-    /// The size from which a timer's data counts as large.
+    /// The size above which a timer's data counts as large.
     private static let largeBytes = 65_536
 
     /// Whether this is more than releases before 0.4.0 store; the stores' layouts depend on it.

@@ -116,7 +116,7 @@ extension LogError {
         case .insufficientPrivilege:
             self = .misconfigured(
                 """
-                log: \(detail); \(user) \(url.neededRights)
+                log: \(detail); \(user) \(url.requiredPrivileges)
                 """
             )
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")

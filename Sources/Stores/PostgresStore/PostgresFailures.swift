@@ -54,7 +54,7 @@ extension StoreError {
         case .insufficientPrivilege:
             self = .incompatible(
                 """
-                \(address): \(detail). \(user) \(url.neededRights)
+                \(address): \(detail). \(user) \(url.requiredPrivileges)
                 """
             )
         case .tooManyConnections:

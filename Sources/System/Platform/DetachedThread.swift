@@ -29,14 +29,14 @@ package enum DetachedThread {
 
     /// Ends the process with an explanation if it may not start threads, which every program needs.
     ///
-    /// The C library falls back to clone(2) only if clone3(2) is missing, and not if it is forbidden.
+    /// The C library falls back to clone(2) if clone3(2) is missing, but not if it is forbidden.
     package static func exitIfForbidden() {
         let (thread, code) = create {}
         if code == 0 { pthread_detach(thread) }
         guard code == EPERM else { return }
         let text = """
             cannot start a thread: a seccomp profile forbids clone3. Update the container runtime, \
-            or let the profile answer unknown system calls with ENOSYS
+            or let the profile return ENOSYS for unknown system calls
 
             """
         Terminal.write(Array(text.utf8), to: .errors)

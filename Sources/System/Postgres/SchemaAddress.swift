@@ -86,10 +86,10 @@ package struct SchemaAddress: Sendable {
     }
 
     /// What a user must be allowed, and how to grant it; the end of a sentence about that user.
-    package var neededRights: String {
+    package var requiredPrivileges: String {
         """
-        must be allowed to create tables in the schema \(schema). If that exists: GRANT USAGE, \
-        CREATE ON SCHEMA \(schema) TO that user. Otherwise: GRANT CREATE ON DATABASE \
+        must be allowed to create tables in the schema \(schema). If the schema exists: GRANT \
+        USAGE, CREATE ON SCHEMA \(schema) TO that user. Otherwise: GRANT CREATE ON DATABASE \
         \(address.database ?? "") TO that user
         """
     }

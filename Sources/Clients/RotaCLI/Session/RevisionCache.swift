@@ -9,8 +9,8 @@ internal import Vocabulary
 /// A revision numbers a state of the cluster's job list. It is sent as `Rota-Min-Revision`, so that
 /// a lagging master catches up first. Cache errors never fail a command; a response may be stale.
 package struct RevisionCache: Sendable {
-    /// So few values that a hash says nothing about its token.
-    private static let tokenHashes: UInt64 = 65_536
+    /// The number of hash values, which is too small to identify a token.
+    private static let tokenHashCount: UInt64 = 65_536
     private static let lifetime = Duration.seconds(60)
 
     private let path: String
@@ -24,7 +24,7 @@ package struct RevisionCache: Sendable {
         path = system.folders.state + "/revisions.json"
         key = settings.cluster.key
         let token = ifAvailable { try settings.token.get() } ?? ""
-        tokenHash = .integer(Int64(StableHash.of(token) % Self.tokenHashes))
+        tokenHash = .integer(Int64(StableHash.of(token) % Self.tokenHashCount))
     }
 
     /// Returns the revision cached within the last minute, unless the token has changed since.

@@ -137,7 +137,7 @@ struct IdempotencyKeys {
             guard present?.string == nil else { return }
             try await ledger.post(LedgerWrite.replace(key, present, by: response))
         } catch {
-            master.log.warning("answer.unsaved", ["error": "\(error)"])
+            master.log.warning("answer.unsaved", ["error": "\(error.problem)"])
         }
     }
 }

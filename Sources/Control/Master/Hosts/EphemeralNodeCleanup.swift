@@ -64,7 +64,10 @@ struct EphemeralNodeCleanup {
         } catch {
             guard error.problem.kind.status < 500 else { throw error }
             // The node is back, or another master was quicker.
-            master.log.debug("member.not-forgotten", ["name": name.text, "why": "\(error)"])
+            master.log.debug(
+                "member.not-forgotten",
+                ["name": name.text, "why": "\(error.problem)"]
+            )
         }
     }
 }

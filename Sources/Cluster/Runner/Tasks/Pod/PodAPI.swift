@@ -60,8 +60,8 @@ enum PodResponse: Equatable, Sendable {
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod, "Operations".
 package final class PodAPI: Sendable {
-    /// How much of an error's body is kept.
-    private static let errorBytes = 16_384
+    /// How much of the end of a container's log is read.
+    private static let logTailBytes = 16_384
 
     /// Why Pods could not be listed or removed.
     package struct Failure: Error, CustomStringConvertible {
@@ -260,11 +260,11 @@ package final class PodAPI: Sendable {
     ) async throws(Failure) -> [String] {
         let isRestarted = container.isRunning && container.hasEndedBefore
         let path =
-            "/\(pod)/log?tailLines=20&limitBytes=16384&previous=\(isRestarted)&container="
+            "/\(pod)/log?tailLines=20&limitBytes=\(Self.logTailBytes)&previous=\(isRestarted)&container="
             + TaskTemplate.escapedForURL(container.name)
         let text = Mutex<[UInt8]>([])
         try await stream(path, as: .logs, within: Self.shortTimeout) { bytes in
-            text.withLock { $0 += bytes.prefix(Self.errorBytes - $0.count) }
+            text.withLock { $0 += bytes.prefix(Self.logTailBytes - $0.count) }
         }
         return text.withLock(\.self).split(separator: 0x0A)
             .map { String(decoding: $0, as: UTF8.self) }
