@@ -260,8 +260,8 @@ package final class PodAPI: Sendable {
     ) async throws(Failure) -> [String] {
         let isRestarted = container.isRunning && container.hasEndedBefore
         let path =
-            "/\(pod)/log?tailLines=20&limitBytes=\(Self.logTailBytes)&previous=\(isRestarted)&container="
-            + TaskTemplate.escapedForURL(container.name)
+            "/\(pod)/log?tailLines=20&limitBytes=\(Self.logTailBytes)"
+            + "&previous=\(isRestarted)&container=" + TaskTemplate.escapedForURL(container.name)
         let text = Mutex<[UInt8]>([])
         try await stream(path, as: .logs, within: Self.shortTimeout) { bytes in
             text.withLock { $0 += bytes.prefix(Self.logTailBytes - $0.count) }
