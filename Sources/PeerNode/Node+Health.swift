@@ -20,7 +20,7 @@ extension NodeContext {
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
         var capabilities = HostCapabilities()
-        await monitor.loop("node-status", every: .zero) {
+        await monitor.loop(.nodeStatus, every: .zero) {
             // Read files off the event loop, so that a slow disk cannot block it.
             await renewZones(&zoneData)
             await publishMissingZones(&missingZones)

@@ -12,7 +12,7 @@ extension NodeContext {
     func followHold() async {
         var isCurrent = false
         var logged: ClusterHold?
-        await monitor.loop("cluster-hold", every: .zero) {
+        await monitor.loop(.clusterHold, every: .zero) {
             if !isCurrent { try await catchUpWithHold() }
             isCurrent = true
             let seen = await replica.position().revision

@@ -18,7 +18,7 @@ extension NodeContext {
     ///
     /// Nodes do this so that it works without a master.
     func catchUpWindows() async {
-        await monitor.loop("windows", every: .seconds(5)) {
+        await monitor.loop(.windows, every: .seconds(5)) {
             guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowManagers else {
                 return
             }
@@ -32,7 +32,7 @@ extension NodeContext {
         var profile = NodeProfile.blank
         var pods = StuckPods()
         var nextPodCheck = SystemClock.monotonic
-        await monitor.loop("node-profile", every: .seconds(1)) {
+        await monitor.loop(.nodeProfile, every: .seconds(1)) {
             guard let session = await sessions.current,
                 let me = members.first(where: { $0.name == name })
             else { return }
@@ -60,7 +60,7 @@ extension NodeContext {
 
     /// Logs the warnings from the store's health check.
     func checkStoreHealth() async {
-        await monitor.loop("store-health", every: .seconds(60), isSlow: true, startsAtOnce: true) {
+        await monitor.loop(.storeHealth, every: .seconds(60), startsAtOnce: true) {
             for warning in try await store.examine() {
                 log.warning("store.health", ["warning": warning.text])
             }
@@ -69,7 +69,7 @@ extension NodeContext {
 
     func pruneLogs() async {
         var lastClosing = SystemClock.monotonic
-        await monitor.loop("log-retention", every: timings.retention, isSlow: true) {
+        await monitor.loop(.logRetention, every: timings.retention) {
             let policy = settings.retention.policy(at: SystemClock.wall)
             await runner.prune(policy)
             _ = try await copies?.prune(at: policy.now, totalBytes: settings.retention.copyBytes) {
@@ -96,7 +96,7 @@ extension NodeContext {
 
     /// Prunes the store if this is the one node chosen to do so.
     func pruneStore() async {
-        await monitor.loop("prune", every: timings.retention, isSlow: true) {
+        await monitor.loop(.prune, every: timings.retention) {
             let withSession = members.aliveNodes.filter { !$0.flags[.sessionLost] }
             // No node has a session in a store that is full.
             let candidates = withSession.isEmpty ? members.aliveNodes : withSession

@@ -165,7 +165,7 @@ package struct Master: Sendable {
             group.addTask { await EphemeralNodeCleanup(master: context).run() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
             group.addTask {
-                await context.monitor.loop("drains", every: Self.pollTimeout) {
+                await context.monitor.loop(.drains, every: Self.pollTimeout) {
                     try await context.operations.drains.enforceDrainDeadlines()
                 }
             }
@@ -200,7 +200,7 @@ package struct Master: Sendable {
 
     /// Periodically deletes expired store records, old audit entries and removed tenants' data.
     private func pruneLedger() async {
-        await context.monitor.loop("prune", every: .seconds(300), isSlow: true) {
+        await context.monitor.loop(.prune, every: .seconds(300)) {
             // The time that most members agree on: one wrong clock must not empty the log.
             let now = context.clock.now
             let steps: [() async throws -> Void] = [
@@ -222,9 +222,8 @@ package struct Master: Sendable {
     private func watchTimeZones() async {
         var manager = ZoneManager(context.zones)
         await context.monitor.loop(
-            "time-zones",
+            .timeZones,
             every: Self.pollTimeout,
-            isSlow: true,
             startsAtOnce: true
         ) {
             let former = context.zones.release
@@ -238,7 +237,7 @@ package struct Master: Sendable {
     /// Long-polls the store for changes that other masters committed and gossip has not delivered.
     private func followStore() async {
         var last: StorePulse?
-        await context.monitor.loop("store-watch", every: .zero) {
+        await context.monitor.loop(.storeWatch, every: .zero) {
             let pulse =
                 if let last {
                     try await context.store.pulse(after: last, within: Self.pollTimeout)

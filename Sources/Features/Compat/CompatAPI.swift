@@ -70,7 +70,7 @@ package struct CompatAPI: Sendable {
     /// Records a failed run for each job whose pings have stopped; loops until cancelled.
     package func watchPings(under monitor: ActivityMonitor) async {
         guard endpoints[.ping] != nil else { return }
-        await monitor.loop("pings", every: .seconds(1)) {
+        await monitor.loop(.pings, every: .seconds(1)) {
             try await member.operations.pings.recordMissedPings()
         }
     }

@@ -87,7 +87,7 @@ actor NotifierReader {
         if let incidents = request.scanned {
             // A failing scan must not delay alerts that come from events.
             do {
-                try await InjectedFault.check("patrol")
+                try await InjectedFault.check(BackgroundLoop.healthScan.rawValue)
                 let present = Set(host.members.filter(\.isPresent).map(\.name))
                 let reports = try await host.store.healthReports(
                     present: present,

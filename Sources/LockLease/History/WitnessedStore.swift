@@ -26,8 +26,7 @@ package struct WitnessedStore: LeaseStore {
 
     /// Makes a call that changes nothing.
     private func reading<Answer>(
-        _ name: String = #function,
-        isSlow: Bool = false,
+        _ method: StoreCall,
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         try ReadRequest.check()
@@ -38,46 +37,45 @@ package struct WitnessedStore: LeaseStore {
                 if error.isConnectivityFailure { throw error }
             }
         }
-        return try await monitoring(name, isSlow: isSlow, call)
+        return try await monitoring(method, call)
     }
 
     /// Makes a read-only call, and updates the returned records to their jobs' current names.
     private func readingNamed<Answer: HasJobNames>(
-        _ name: String = #function,
+        _ method: StoreCall,
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
-        try await jobNames.applied(to: reading(name, call))
+        try await jobNames.applied(to: reading(method, call))
     }
 
     /// Makes a call that changes the store, or throws if the store is refused for having lost
     /// commits.
     private func writing<Answer>(
-        _ name: String = #function,
-        isSlow: Bool = false,
+        _ method: StoreCall,
         jobs: () -> [UID] = { [] },
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         ReadRequest.recordWrite()
         try await requireAccepted()
-        return try await monitoring(name, isSlow: isSlow, jobs: jobs, call)
+        return try await monitoring(method, jobs: jobs, call)
     }
 
     /// Makes a call, reports it to the monitor, and requires a history check after an outage.
     ///
     /// A call that fails for some `jobs` counts as failing until it has succeeded for those.
     private func monitoring<Answer>(
-        _ name: String = #function,
-        isSlow: Bool = false,
+        _ method: StoreCall,
         isFlowCall: Bool = false,
         request: RequestID? = nil,
         jobs: () -> [UID] = { [] },
         _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
+        let name = method.rawValue
         // Calls for chains, shards and pools may use other connections, so track them apart.
         let activity = Activity.storeCall(
             isFlowCall ? "\(name.prefix { $0 != "(" }) of flows" : name
         )
-        let ticket = monitor?.begin(activity, isSlow: isSlow) ?? 0
+        let ticket = monitor?.begin(activity, isSlow: method.isSlow) ?? 0
         do {
             if InjectedFault.isEnabled { try await InjectedFault.check(name) }
             let response = try await call(store)
@@ -98,7 +96,7 @@ package struct WitnessedStore: LeaseStore {
 
     private func checkHistory() async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        let identity = try await monitoring("identify()") { try await $0.identify() }
+        let identity = try await monitoring(.identify) { try await $0.identify() }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
@@ -153,19 +151,21 @@ extension WitnessedStore {
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)
         }
-        let identity = try await monitoring { try await $0.acceptHistory(beyond: past) }
+        let identity = try await monitoring(.acceptHistory) {
+            try await $0.acceptHistory(beyond: past)
+        }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
-        try await writing { try await $0.restore(past: past) }
+        try await writing(.restore) { try await $0.restore(past: past) }
     }
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await requireAccepted()
         let view = witness.view
-        let renewal = try await monitoring { try await $0.renew(session) }
+        let renewal = try await monitoring(.renew) { try await $0.renew(session) }
         if var checkpoint = view.seen {
             checkpoint.revision = renewal.head.revision
             checkpoint.writes = renewal.writes
@@ -175,14 +175,14 @@ extension WitnessedStore {
     }
 
     package func pulse() async throws(StoreError) -> StorePulse {
-        recording(try await reading { try await $0.pulse() })
+        recording(try await reading(.pulse) { try await $0.pulse() })
     }
 
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {
-        recording(try await reading { try await $0.pulse(after: seen, within: limit) })
+        recording(try await reading(.nextPulse) { try await $0.pulse(after: seen, within: limit) })
     }
 
     private func recording(_ pulse: StorePulse) -> StorePulse {
@@ -194,14 +194,14 @@ extension WitnessedStore {
         _ node: NodeIdentity,
         term: Duration
     ) async throws(StoreError) -> SessionID {
-        try await writing { try await $0.openSession(node, term: term) }
+        try await writing(.openSession) { try await $0.openSession(node, term: term) }
     }
 
     package func resumeSession(
         _ session: SessionID,
         of node: NodeName
     ) async throws(StoreError) {
-        try await writing { try await $0.resumeSession(session, of: node) }
+        try await writing(.resumeSession) { try await $0.resumeSession(session, of: node) }
     }
 
     package func holdFile(of session: SessionID) async -> String? {
@@ -209,23 +209,23 @@ extension WitnessedStore {
     }
 
     package func connectionBudget() async throws(StoreError) -> ConnectionBudget? {
-        try await reading { try await $0.connectionBudget() }
+        try await reading(.connectionBudget) { try await $0.connectionBudget() }
     }
 
     package func examine() async throws(StoreError) -> [Reason] {
-        try await reading(isSlow: true) { try await $0.examine() }
+        try await reading(.examine) { try await $0.examine() }
     }
 
     package func sessions() async throws(StoreError) -> [SessionView] {
-        try await reading { try await $0.sessions() }
+        try await reading(.sessions) { try await $0.sessions() }
     }
 
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
-        try await writing { try await $0.expire(session, observed: observed) }
+        try await writing(.expire) { try await $0.expire(session, observed: observed) }
     }
 
     package func closeSession(_ session: SessionID) async throws(StoreError) {
-        try await writing { try await $0.closeSession(session) }
+        try await writing(.closeSession) { try await $0.closeSession(session) }
     }
 
     package func takeOver(
@@ -234,7 +234,7 @@ extension WitnessedStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord] {
-        try await writing {
+        try await writing(.takeOver) {
             try await $0.takeOver(dead, by: session, limit: limit, sparing: spared)
         }
     }
@@ -245,7 +245,7 @@ extension WitnessedStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch {
-        let batch = try await writing {
+        let batch = try await writing(.commit) {
             try await $0.commit(edits, id: id, author: author, posting: writes)
         }
         witness.record(batch.position.revision)
@@ -253,21 +253,21 @@ extension WitnessedStore {
     }
 
     package func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord? {
-        try await reading { try await $0.object(key) }
+        try await reading(.object) { try await $0.object(key) }
     }
 
     package func changes(
         after revision: Revision,
         limit: Int
     ) async throws(StoreError) -> [ChangeBatch] {
-        try await reading { try await $0.changes(after: revision, limit: limit) }
+        try await reading(.changes) { try await $0.changes(after: revision, limit: limit) }
     }
 
     package func snapshot(
         after key: ObjectKey?,
         limit: Int
     ) async throws(StoreError) -> (records: [ObjectRecord], position: Position) {
-        try await reading { try await $0.snapshot(after: key, limit: limit) }
+        try await reading(.snapshot) { try await $0.snapshot(after: key, limit: limit) }
     }
 
     package func claim(
@@ -279,7 +279,8 @@ extension WitnessedStore {
         let view = witness.view
         let isFlowCall = items.first?.lane.tenant != nil
         let jobs = { items.map(\.job) }
-        let outcomes = try await monitoring(isFlowCall: isFlowCall, request: id, jobs: jobs) {
+        let outcomes = try await monitoring(.claim, isFlowCall: isFlowCall, request: id, jobs: jobs)
+        {
             try await $0.claim(session, id: id, items: items)
         }
         if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
@@ -287,14 +288,14 @@ extension WitnessedStore {
     }
 
     package func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant] {
-        try await reading { try await $0.cursors(of: jobs) }
+        try await reading(.cursors) { try await $0.cursors(of: jobs) }
     }
 
     package func finish(
         _ session: SessionID,
         completions: [Completion]
     ) async throws(StoreError) -> [FinishOutcome] {
-        try await writing { try await $0.finish(session, completions: completions) }
+        try await writing(.finish) { try await $0.finish(session, completions: completions) }
     }
 
     package func addManualStart(
@@ -304,8 +305,7 @@ extension WitnessedStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> PendingStart {
-        // The names of calls are labels of a metric, so those of pending starts stay as released.
-        try await writing("trigger(_:id:author:inputs:posting:)") {
+        try await writing(.addManualStart) {
             try await $0.addManualStart(
                 job,
                 id: id,
@@ -320,7 +320,7 @@ extension WitnessedStore {
         of id: RequestID,
         author: String
     ) async throws(StoreError) -> PendingStart? {
-        try await reading { try await $0.recordedStart(of: id, author: author) }
+        try await reading(.recordedStart) { try await $0.recordedStart(of: id, author: author) }
     }
 
     package func backfill(
@@ -329,28 +329,30 @@ extension WitnessedStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] {
-        try await writing { try await $0.backfill(order, id: id, author: author, posting: writes) }
+        try await writing(.backfill) {
+            try await $0.backfill(order, id: id, author: author, posting: writes)
+        }
     }
 
     package func startOutlook(perJob limit: Int) async throws(StoreError) -> PendingStartOutlook {
-        try await reading("triggerOutlook(perJob:)") { try await $0.startOutlook(perJob: limit) }
+        try await reading(.startOutlook) { try await $0.startOutlook(perJob: limit) }
     }
 
     package func pendingStarts(of job: UID) async throws(StoreError) -> [PendingStart] {
-        try await readingNamed("waitingTriggers(of:)") { try await $0.pendingStarts(of: job) }
+        try await readingNamed(.pendingStarts) { try await $0.pendingStarts(of: job) }
     }
 
     package func pendingStarts(
         _ filter: PendingStartFilter,
         limit: Int
     ) async throws(StoreError) -> PendingStartPage {
-        try await readingNamed("waitingTriggers(_:limit:)") {
+        try await readingNamed(.filteredPendingStarts) {
             try await $0.pendingStarts(filter, limit: limit)
         }
     }
 
     package func dryRunClaims(_ query: ClaimQuery) async throws(StoreError) -> ClaimDryRun {
-        try await reading { try await $0.dryRunClaims(query) }
+        try await reading(.dryRunClaims) { try await $0.dryRunClaims(query) }
     }
 
     package var timerLimit: Int? { store.timerLimit }
@@ -362,12 +364,14 @@ extension WitnessedStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
         let jobs = { [order.job] }
-        return try await writing(jobs: jobs) { try await $0.timers(order, posting: writes) }
+        return try await writing(.timers, jobs: jobs) {
+            try await $0.timers(order, posting: writes)
+        }
     }
 
     package func timerPage(_ query: TimerQuery, bytes: Int) async throws(StoreError) -> TimerPage {
         var isCut = false
-        let timers: [TimerRecord] = try await readingNamed { store in
+        let timers: [TimerRecord] = try await readingNamed(.timerPage) { store in
             let page = try await store.timerPage(query, bytes: bytes)
             isCut = page.isCut
             return page.timers
@@ -376,14 +380,14 @@ extension WitnessedStore {
     }
 
     package func timerSummary() async throws(StoreError) -> TimerSummary {
-        try await reading { try await $0.timerSummary() }
+        try await reading(.timerSummary) { try await $0.timerSummary() }
     }
 
     package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
-        try await writing { try await $0.applyFlowOrder(order, posting: writes) }
+        try await writing(.applyFlowOrder) { try await $0.applyFlowOrder(order, posting: writes) }
     }
 
     package func cancel(
@@ -392,7 +396,7 @@ extension WitnessedStore {
         by author: String?,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> PendingStart? {
-        let cancelled = try await writing {
+        let cancelled = try await writing(.cancel) {
             try await $0.cancel(start, of: job, by: author, posting: writes)
         }
         return await jobNames.applied(to: cancelled)
@@ -402,20 +406,20 @@ extension WitnessedStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> RunRecord? {
-        let run = try await writing { try await $0.kill(order, posting: writes) }
+        let run = try await writing(.kill) { try await $0.kill(order, posting: writes) }
         return await jobNames.applied(to: run)
     }
 
     package func run(_ id: RunID) async throws(StoreError) -> RunRecord? {
-        try await readingNamed { try await $0.run(id) }
+        try await readingNamed(.run) { try await $0.run(id) }
     }
 
     package func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord] {
-        try await readingNamed { try await $0.runs(filter) }
+        try await readingNamed(.runs) { try await $0.runs(filter) }
     }
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
-        try await readingNamed { try await $0.lastFailures(in: tenant) }
+        try await readingNamed(.lastFailures) { try await $0.lastFailures(in: tenant) }
     }
 
     package func newestSkips(
@@ -423,7 +427,9 @@ extension WitnessedStore {
         through end: Instant,
         limit: Int
     ) async throws(StoreError) -> [SkipRange] {
-        try await reading { try await $0.newestSkips(of: job, through: end, limit: limit) }
+        try await reading(.newestSkips) {
+            try await $0.newestSkips(of: job, through: end, limit: limit)
+        }
     }
 
     package func skips(
@@ -432,40 +438,40 @@ extension WitnessedStore {
         through: Instant,
         limit: Int
     ) async throws(StoreError) -> [SkipRange] {
-        try await reading {
+        try await reading(.skips) {
             try await $0.skips(of: job, from: from, through: through, limit: limit)
         }
     }
 
     package func eventHead() async throws(StoreError) -> EventPosition {
-        try await reading { try await $0.eventHead() }
+        try await reading(.eventHead) { try await $0.eventHead() }
     }
 
     package func events(
         after position: EventPosition,
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]? {
-        try await readingNamed { try await $0.events(after: position, limit: limit) }
+        try await readingNamed(.events) { try await $0.events(after: position, limit: limit) }
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
-        try await writing(isSlow: true) { try await $0.prune(retention) }
+        try await writing(.prune) { try await $0.prune(retention) }
     }
 
     package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
-        try await readingNamed { try await $0.recentRuns(of: jobs, count: count) }
+        try await readingNamed(.recentRuns) { try await $0.recentRuns(of: jobs, count: count) }
     }
 
     package func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]] {
-        try await reading { try await $0.ledger(keys: keys) }
+        try await reading(.ledger) { try await $0.ledger(keys: keys) }
     }
 
     package func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
     {
-        try await reading { try await $0.ledger(in: range, limit: limit) }
+        try await reading(.ledgerRange) { try await $0.ledger(in: range, limit: limit) }
     }
 
     package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
-        try await writing { try await $0.post(writes) }
+        try await writing(.post) { try await $0.post(writes) }
     }
 }

@@ -117,7 +117,7 @@ final class LogCopier: Sendable {
         for await _ in wakeUps {
             repeat {
                 guard await Task.pause(for: Self.interval) else { return }
-                await monitor.attempt("log-copies", isSlow: true) {
+                await monitor.attempt(.logCopies) {
                     if let neighbour = neighbour() { await copyRound(to: neighbour) }
                 }
             } while pending.withLock({ $0.staysAwake() })

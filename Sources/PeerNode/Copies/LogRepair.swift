@@ -27,7 +27,7 @@ struct LogRepair: Sendable {
         var schedules: [NodeName: RepairSchedule] = [:]
         var errors: [NodeName: any Error] = [:]
         var tracker = CandidateTracker(grace: grace)
-        await monitor.loop("log-repair", every: Self.interval, isSlow: true) {
+        await monitor.loop(.logRepair, every: Self.interval) {
             let origins = Set(try await holder.origins())
             schedules = schedules.filter { origins.contains($0.key) }
             errors = errors.filter { origins.contains($0.key) }

@@ -30,7 +30,7 @@ struct JobListFollower: Sendable {
     /// Follows until the surrounding task is cancelled.
     func run(under monitor: ActivityMonitor) async {
         var cursor: FeedCursor?
-        await monitor.loop("job-list", every: .zero) {
+        await monitor.loop(.jobList, every: .zero) {
             // A load alone does not count as a success, or it would hide a feed that keeps failing.
             if cursor == nil {
                 let start = try await load()

@@ -67,7 +67,7 @@ package struct StoreWatch: Sendable {
         var lag: ReplicationLag?
         var lastEditAt: MonotonicInstant?
         var freshness = Freshness(timeout: Self.staleAfter)
-        await monitor.loop("store-watch", every: .zero) {
+        await monitor.loop(.storeWatch, every: .zero) {
             let pulse = try await next(after: last, behindSince: lag?.since, lastEditAt: lastEditAt)
             // Report pending starts before fetching edits, which may take long.
             if pulse.pendingStarts != last?.pendingStarts { await notify(.pendingStarts) }

@@ -52,7 +52,7 @@ struct ForgottenRuns: Sendable {
     /// A run must be found by two consecutive checks, which rules out a claim still in flight.
     func watch(every interval: Duration, under monitor: ActivityMonitor) async {
         var suspects: Set<RunID> = []
-        await monitor.loop("forgotten-runs", every: interval) {
+        await monitor.loop(.forgottenRuns, every: interval) {
             guard let session = await current(), let found = await untrackedRuns(for: session)
             else {
                 return

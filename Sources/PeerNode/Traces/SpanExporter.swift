@@ -79,7 +79,7 @@ final class SpanExporter: Sendable {
             var pause = Duration.milliseconds(200)
             var isSent = false
             while !isSent, await Task.pause(for: pause) {
-                await monitor.attempt("traces", isSlow: true) { isSent = await flush() }
+                await monitor.attempt(.traces) { isSent = await flush() }
                 pause = min(pause * 2, .seconds(10))
             }
         }

@@ -1,6 +1,5 @@
 """Whatever fails or hangs, work gets done or `rota status` and an alert say that it does not."""
 
-import re
 import time
 from contextlib import ExitStack
 from pathlib import Path
@@ -25,29 +24,17 @@ PERIODIC = {"identify()", "prune(_:)", "certificates"}
 FAILING_ACTIVITY_SECONDS = 2
 # Each slow call to the store, and the loop that makes it, under whose name its hang is listed.
 SLOW_CALLS = {"examine()": "store-health", "prune(_:)": "prune"}
-# The methods that are reported under the names that they had when the metric was released.
-RELEASED_NAMES = {"addManualStart": "trigger", "startOutlook": "triggerOutlook", "pendingStarts": "waitingTriggers"}
-
-
-def store_calls() -> list[str]:
-    """The methods of the store's contract that can fail, as Swift names them."""
-    contract = (ROOT / "Sources/LockLease/LeaseStore.swift").read_text().partition("\n}\n")[0]
-    methods = re.findall(r"func (\w+)\(([^)]*)\) async throws", contract)
-    labels = [re.findall(r"(?:^|,)\s*(\w+)", parameters) for _, parameters in methods]
-    return [f"{RELEASED_NAMES.get(name, name)}({''.join(label + ':' for label in own)})" for (name, _), own in zip(methods, labels)]
-
-
-def loops() -> dict[str, bool]:
-    """All background loops and the notifier's health scan, and whether each may take many minutes."""
-    sources = "".join(path.read_text() for path in sorted((ROOT / "Sources").rglob("*.swift")))
-    calls = re.findall(r'(?:monitor\.loop|monitor\.attempt|InjectedFault\.check)\(\s*"([\w-]+)"([^{]*)', sources)
-    return {name: "isSlow" in rest for name, rest in calls}
+# Each line is the kind of an activity, its name, and whether it is slow. A Swift test keeps them complete.
+ACTIVITIES = [line.split() for line in (ROOT / "Tests/LockLeaseTests/Golden/activities.txt").read_text().splitlines()]
+STORE_CALLS = [name for kind, name, _ in ACTIVITIES if kind == "call"]
+# All background loops and the notifier's health scan, and whether each may take many minutes.
+LOOPS = {name: speed == "slow" for kind, name, speed in ACTIVITIES if kind == "loop"}
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "activity" in metafunc.fixturenames:
-        cases = [(name, fault) for name in store_calls() + list(loops()) for fault in ("fail", "hang")]
-        assert USUAL <= set(cases) and {*ACTIONS, *SLOW_CALLS} <= set(store_calls())
+        cases = [(name, fault) for name in STORE_CALLS + list(LOOPS) for fault in ("fail", "hang")]
+        assert USUAL <= set(cases) and {*ACTIONS, *SLOW_CALLS} <= set(STORE_CALLS)
         metafunc.parametrize(("activity", "fault"), cases if metafunc.config.getoption("--full") else sorted(USUAL))
 
 
@@ -61,7 +48,7 @@ def faults(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pytestconfig: pytest
 
 def test_work_is_done_or_reported(activity: str, fault: str, faults: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     loop = SLOW_CALLS.get(activity, activity)
-    is_slow_hang = fault == "hang" and loops().get(loop, False)
+    is_slow_hang = fault == "hang" and LOOPS.get(loop, False)
     if is_slow_hang:
         monkeypatch.setenv("ROTA_TEST_TIMINGS", f"failing-activity={FAILING_ACTIVITY_SECONDS}s")
     with first_tenant(Cluster(nodes=2)) as tenant, ExitStack() as cleanup:
@@ -86,7 +73,7 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path, monke
         eventually(lambda: not unreached.exists(), what=f"{activity} meets its fault")
         if is_slow_hang:
             judge.await_failed_check(f'"{loop}" does not finish', 60 * FAILING_ACTIVITY_SECONDS + PATIENCE_SECONDS)
-        elif activity in loops() or activity in PERIODIC:
+        elif activity in LOOPS or activity in PERIODIC:
             patiently(lambda: judge.alerts() and not judge.is_called_well(), lambda: "the broken loop is not reported")
         assert fault == "hang" or "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
         if activity == SNAPSHOT:

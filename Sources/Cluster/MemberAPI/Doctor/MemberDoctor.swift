@@ -64,7 +64,7 @@ package struct MemberDoctor: Sendable {
         var hasReport = true
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
-        await monitor.loop("self-check", every: settings.timings.selfCheck) {
+        await monitor.loop(.selfCheck, every: settings.timings.selfCheck) {
             let failures = await checkResults(probing: 2, relays: true, more).compactMap {
                 $0.failure(foundBy: settings.name)
             }
@@ -88,7 +88,7 @@ package struct MemberDoctor: Sendable {
     /// since they contain user names and the secrets of ping URLs.
     private func logUnreadableEntries() async {
         var logged: [String] = []
-        await monitor.loop("ledger-check", every: settings.timings.selfCheck) {
+        await monitor.loop(.ledgerCheck, every: settings.timings.selfCheck) {
             try await store.reviewUnreadableEntries()
             let keys = store.unreadableEntries?.keys ?? []
             for key in keys where !logged.contains(key) {
@@ -103,8 +103,8 @@ package struct MemberDoctor: Sendable {
         // Use a separate name, so that the self-check's last report is not overwritten.
         let reporter = NodeName("\(settings.name)/watch")
         var rounds = 0
-        await monitor.loop("self-check-watch", every: settings.timings.selfCheck) {
-            let isBroken = monitor.failures[.loop("self-check")] != nil
+        await monitor.loop(.selfCheckWatch, every: settings.timings.selfCheck) {
+            let isBroken = monitor.failures[.loop(BackgroundLoop.selfCheck.rawValue)] != nil
             let former = exchange(&rounds, with: isBroken ? 0 : rounds)
             guard isBroken || former > 0 else { return }
             // As in the self-check, a round counts only if the store accepts its report.

@@ -89,7 +89,7 @@ package final class CertificateManager: CertificateSource {
         var failures = 0
         while !Task.isCancelled {
             var pause = Self.interval
-            await monitor.attempt("certificates") {
+            await monitor.attempt(.certificates) {
                 do {
                     try await refresh(at: SystemClock.wall, issuer)
                     failures = 0

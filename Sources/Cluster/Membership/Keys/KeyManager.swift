@@ -118,7 +118,7 @@ package final class KeyManager: Sendable {
                     case .bookmark, .lagging: false
                     }
                 }
-                await monitor.attempt("keys", isSlow: true) {
+                await monitor.attempt(.keys) {
                     if hasChanges || isAlone || !isSynced.withLock(\.self) { await sync() }
                 }
             }

@@ -71,7 +71,7 @@ final class NodeWatch: Sendable {
         let watch = MessageRuleCache(master.replica)
         await withDiscardingTaskGroup { group in
             await master.monitor.loop(
-                "node-watch",
+                .nodeWatch,
                 every: NotifierMachine.tickInterval,
                 startsAtOnce: true
             ) {

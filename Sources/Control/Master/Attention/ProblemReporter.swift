@@ -20,7 +20,7 @@ struct ProblemReporter {
     /// Reports each problem that two checks in a row have found, until cancelled.
     func run() async {
         var suspects: Set<Incident.Topic> = []
-        await master.monitor.loop("listed-problems", every: master.settings.timings.selfCheck) {
+        await master.monitor.loop(.listedProblems, every: master.settings.timings.selfCheck) {
             // A round in which the store does not respond must not confirm the one before.
             let former = exchange(&suspects, with: [])
             // An older notifier would misread the report, and an older master would not renew it.

@@ -25,7 +25,7 @@ struct EphemeralNodeCleanup {
     func run() async {
         var absent: [ObjectRecord] = []
         let interval = master.settings.timings.absentEphemeralNode
-        await master.monitor.loop("ephemeral-nodes", every: interval, isSlow: true) {
+        await master.monitor.loop(.ephemeralNodes, every: interval) {
             let earlier = absent
             var records: [ObjectRecord] = []
             try await master.replica.forEach(.member, in: "system") { records.append($0) }

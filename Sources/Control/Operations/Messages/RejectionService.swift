@@ -33,7 +33,7 @@ package struct RejectionService: OperationService {
 
     /// Writes the counts to the store every few seconds, and once more when it is cancelled.
     package func saveRefusals(under monitor: ActivityMonitor) async {
-        await monitor.loop("refusals", every: .seconds(3)) { try await saveRefusals() }
+        await monitor.loop(.refusals, every: .seconds(3)) { try await saveRefusals() }
         let failure = await Self.failure(within: .seconds(2)) {
             while !rejectionTally.pendingBatches().isEmpty, !Task.isCancelled {
                 try await saveRefusals()

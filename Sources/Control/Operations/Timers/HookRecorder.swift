@@ -57,7 +57,7 @@ package actor HookRecorder {
 
     /// Saves the queued entries every few seconds, and once more when it is cancelled.
     package nonisolated func run(under monitor: ActivityMonitor) async {
-        await monitor.loop("deliveries", every: .seconds(3)) { try await flushAll() }
+        await monitor.loop(.deliveries, every: .seconds(3)) { try await flushAll() }
         let failure = await RejectionService.failure(within: .seconds(2)) {
             try await self.flushAll()
         }

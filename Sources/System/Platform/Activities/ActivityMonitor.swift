@@ -50,21 +50,19 @@ package final class ActivityMonitor: Sendable {
     ///
     /// Use a zero interval for a pass that waits for work by itself.
     ///
-    /// `isSlow` marks work that grows with the data. With an interval of a minute or more, such
-    /// work runs for at most a twentieth of the time.
+    /// With an interval of a minute or more, slow work runs for at most a twentieth of the time.
     package func loop(
-        _ name: String,
+        _ work: BackgroundLoop,
         every interval: Duration,
-        isSlow: Bool = false,
         startsAtOnce: Bool = false,
         _ pass: () async throws -> Void
     ) async {
         var pause = startsAtOnce ? .zero : interval
         while pause == .zero ? !Task.isCancelled : await Task.pause(for: pause) {
             let start = SystemClock.monotonic
-            let hasSucceeded = await attempt(name, isSlow: isSlow, pass)
+            let hasSucceeded = await attempt(work, pass)
             let cooldown =
-                isSlow && interval >= .seconds(60)
+                work.isSlow && interval >= .seconds(60)
                 ? start.duration(to: SystemClock.monotonic) * 20 : .zero
             pause =
                 hasSucceeded
@@ -76,11 +74,11 @@ package final class ActivityMonitor: Sendable {
     /// Runs one pass of a loop that does its own timing, and returns whether it succeeded.
     @discardableResult
     package func attempt(
-        _ name: String,
-        isSlow: Bool = false,
+        _ work: BackgroundLoop,
         _ pass: () async throws -> Void
     ) async -> Bool {
-        let ticket = begin(.loop(name), isSlow: isSlow)
+        let name = work.rawValue
+        let ticket = begin(.loop(name), isSlow: work.isSlow)
         do {
             try await InjectedFault.check(name)
             try await pass()

@@ -1,0 +1,56 @@
+// The names under which calls of the store are monitored.
+
+/// A method of ``LeaseStore`` that can fail.
+///
+/// The raw values are labels of a metric, so those of pending starts stay as they were released.
+package enum StoreCall: String, CaseIterable, Sendable {
+    case identify = "identify()"
+    case pulse = "pulse()"
+    case nextPulse = "pulse(after:within:)"
+    case acceptHistory = "acceptHistory(beyond:)"
+    case restore = "restore(past:)"
+    case examine = "examine()"
+    case connectionBudget = "connectionBudget()"
+    case openSession = "openSession(_:term:)"
+    case resumeSession = "resumeSession(_:of:)"
+    case renew = "renew(_:)"
+    case sessions = "sessions()"
+    case expire = "expire(_:observed:)"
+    case closeSession = "closeSession(_:)"
+    case takeOver = "takeOver(_:by:limit:sparing:)"
+    case commit = "commit(_:id:author:posting:)"
+    case object = "object(_:)"
+    case changes = "changes(after:limit:)"
+    case snapshot = "snapshot(after:limit:)"
+    case ledger = "ledger(keys:)"
+    case ledgerRange = "ledger(in:limit:)"
+    case post = "post(_:)"
+    case claim = "claim(_:id:items:)"
+    case cursors = "cursors(of:)"
+    case finish = "finish(_:completions:)"
+    case addManualStart = "trigger(_:id:author:inputs:posting:)"
+    case recordedStart = "recordedStart(of:author:)"
+    case applyFlowOrder = "applyFlowOrder(_:posting:)"
+    case backfill = "backfill(_:id:author:posting:)"
+    case startOutlook = "triggerOutlook(perJob:)"
+    case pendingStarts = "waitingTriggers(of:)"
+    case filteredPendingStarts = "waitingTriggers(_:limit:)"
+    case dryRunClaims = "dryRunClaims(_:)"
+    case cancel = "cancel(_:of:by:posting:)"
+    case timers = "timers(_:posting:)"
+    case timerPage = "timerPage(_:bytes:)"
+    case timerSummary = "timerSummary()"
+    case kill = "kill(_:posting:)"
+    case run = "run(_:)"
+    case runs = "runs(_:)"
+    case recentRuns = "recentRuns(of:count:)"
+    case lastFailures = "lastFailures(in:)"
+    case skips = "skips(of:from:through:limit:)"
+    case newestSkips = "newestSkips(of:through:limit:)"
+    case eventHead = "eventHead()"
+    case events = "events(after:limit:)"
+    case prune = "prune(_:)"
+
+    /// Whether its work grows with the data, so that it may take many minutes.
+    package var isSlow: Bool { self == .examine || self == .prune }
+}
