@@ -49,6 +49,8 @@ package struct WhyQuestion: Equatable, Sendable {
         return requested...(requested + tolerance)
     }
 
+    /// Tries in order: a due time, one that a calendar excluded, one before the job's creation, a
+    /// delayed start, a start that an edit withdrew, and a start outside the schedule.
     private static func resolve(
         _ requested: Instant,
         _ timeline: JobTimeline,
@@ -66,10 +68,10 @@ package struct WhyQuestion: Equatable, Sendable {
         }
         if let early = timeline.timeBeforeCreation(in: matchRange) { return (early, .due) }
         let other = others.filter(matchRange.contains).min()
-        func stands(for start: Instant) -> Bool {
+        func isMeant(delayedStart start: Instant) -> Bool {
             other == nil && !timeline.wasPassedOver(requested, beforeDelayTo: start, skip: skip)
         }
-        if let start = timeline.start(scheduledIn: matchRange), stands(for: start) {
+        if let start = timeline.start(scheduledIn: matchRange), isMeant(delayedStart: start) {
             return (start, .due)
         }
         let withdrawn = [end, .endOfTime].compactMap {
