@@ -1,4 +1,6 @@
 // The simulated counterpart of `Dispatcher`, which drives `DispatchMachine`.
+//
+// A branch on a mutant is a deliberate bug that the checks must catch, and not the normal path.
 
 internal import JobList
 internal import LockLease

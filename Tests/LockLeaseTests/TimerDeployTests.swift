@@ -15,6 +15,9 @@ import Vocabulary
     }
 
     @Test func `waits for its build, but not for ever`() {
+        // A timer of build 2 waits 45 s for that build, or 300 s if some worker has it. `free` are
+        // the builds with a free slot. `lowest` has, for each reservation in turn, the lowest build
+        // that may take the timer: 0 for any, and nil if it waits.
         let cases: [(free: [Int], newest: Int, seconds: Int, lowest: [Int?])] = [
             ([2, 3], 3, 0, [2, 2]), ([1, 2], 2, 0, [2, nil]), ([1], 1, 44, [nil]),
             ([1], 1, 45, [0, nil]),

@@ -1,6 +1,4 @@
 // The orders, processes and reports that a runner saves for recovery after a restart.
-//
-// The runner is the process that executes a node's tasks.
 
 internal import Documents
 internal import LockLease
@@ -11,6 +9,8 @@ package import Vocabulary
 ///
 /// Each step is a line: the order to start (the intent), the run's main process (its leader), and
 /// the report of its outcome. A file for each run would cost nine times as much.
+///
+/// A line is the run's id and a JSON object, such as `{"boot":…,"order":…}` or `{"report":…}`.
 ///
 /// Runs that start or end together share a write, but never a line. After a rollback, an earlier
 /// release would not recognize the runs in such a line, and would start them again.
@@ -58,6 +58,7 @@ package final class RunJournal {
             if request.first == UInt8(ascii: "{"), order.unjournaledInputs.isEmpty,
                 order.secrets.values.isEmpty
             {
+                // The request is {"order":…}, so all but its opening brace is reused.
                 self.init(order, members: [Array(request.dropFirst())])
             } else {
                 self.init(order)
@@ -67,13 +68,16 @@ package final class RunJournal {
         /// `members` is the rest of the step's JSON object, with its closing brace.
         private init(_ order: RunOrder, members: [[UInt8]]) {
             run = order.grant.run
-            let start = if case .worker = order.spec.task { Self.ofWorker } else { Self.ofOthers }
+            let start =
+                if case .worker = order.spec.task { Self.workerPrefix } else { Self.defaultPrefix }
             line = RunJournal.line(of: run, [start] + members)
         }
 
         private static let orderName = Array(#""\#(Key.order.rawValue)":"#.utf8)
-        private static let ofWorker = opening([.boot: .string(RunJournal.bootID), .barred: false])
-        private static let ofOthers = opening([.boot: .string(RunJournal.bootID)])
+        private static let workerPrefix = opening([
+            .boot: .string(RunJournal.bootID), .barred: false,
+        ])
+        private static let defaultPrefix = opening([.boot: .string(RunJournal.bootID)])
 
         /// The JSON of `step` with a comma instead of its closing brace.
         private static func opening(_ step: Step) -> [UInt8] {

@@ -14,19 +14,21 @@ extension RunManager {
         // Queued runs are already claimed, so no other node will start them.
         await poll(until: end) { waiting.isEmpty }
         isStopping = true
+        // This now gives each order back instead of starting it.
         while !waiting.isEmpty { startNext() }
         let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
-        func isSettled(_ run: RunID) -> Bool {
+        // A Pod outlives the runner, but cannot be handed over while it is being created.
+        func prepareToLeave(_ run: RunID) -> Bool {
             (runs[run]?.task as? PodRun)?.prepareToLeave() ?? true
         }
-        let unsettled = Set(active.filter { !isSettled($0) })
-        for run in active where !unsettled.contains(run) {
+        let podsBeingCreated = Set(active.filter { !prepareToLeave($0) })
+        for run in active where !podsBeingCreated.contains(run) {
             handle(.shutdown(grace: remaining), for: run)
         }
         await poll(until: end + PodCreation.lifetime + .seconds(5)) {
-            unsettled.allSatisfy(isSettled)
+            podsBeingCreated.allSatisfy(prepareToLeave)
         }
-        for run in unsettled { handle(.shutdown(grace: .zero), for: run) }
+        for run in podsBeingCreated { handle(.shutdown(grace: .zero), for: run) }
         await withCheckedContinuation { continuation in
             stopWaiters.append(continuation)
             releaseStopWaiters()

@@ -3,7 +3,7 @@
 /// One HTTP request; its response body is the run's output.
 ///
 /// The URL from its path on, the header values, the body and the credentials are ``TaskTemplate``s.
-/// All of these except the URL may use secrets.
+/// All of these may use secrets.
 package struct HTTPTask: Hashable, Sendable {
     package var url: String
     /// Alternative origins for ``url``, tried in order as long as nothing has been sent.
