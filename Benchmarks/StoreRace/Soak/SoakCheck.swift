@@ -89,7 +89,7 @@ struct SoakCheck {
         checkFences()
         checkInstants()
         checkEdits()
-        checkStarts()
+        checkManualStarts()
         checkEnd()
     }
 
@@ -123,7 +123,8 @@ struct SoakCheck {
             switch run.cause {
             case .manual, .backfill: return true
             case .retry(let before), .nodeLoss(let before): next = before
-            case .schedule, .catchUp, .queued, .replacement, .after, .shard, .timer: return false
+            case .schedule, .catchUp, .queued, .replacement, .after, .shard, .timer, .webhook:
+                return false
             }
         }
         return false
@@ -235,7 +236,7 @@ struct SoakCheck {
     }
 
     /// Every acknowledged run by hand was claimed or waits.
-    private mutating func checkStarts() {
+    private mutating func checkManualStarts() {
         let claimed = Set(
             contents.runs.filter { isByHand($0.id) }
                 .map { "\($0.key.job) \($0.key.scheduledTime)" }
