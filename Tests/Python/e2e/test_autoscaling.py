@@ -78,7 +78,9 @@ def test_all_hosts_are_replaced(store: str, is_full: bool) -> None:
             times = sorted(int(datetime.fromisoformat(run["instant"]).timestamp()) for run in runs if run["state"] == "succeeded")
             return runs if [second for second in times if second < int(end)] == list(range(times[0], int(end))) else []
 
-        runs = eventually(runs_once_complete, what="each scheduled time has succeeded once")
+        # If all nodes that a killed one knew have gone too, new ones take its runs over only after six minutes: they cannot tell
+        # whether it is cut off and still running them.
+        runs = eventually(runs_once_complete, seconds=480, what="each scheduled time has succeeded once")
         finished = [run for run in runs if run["state"] == "succeeded"]
         logs = list(threads.map(lambda run: master.rota("run", "logs", run["id"]), finished))
         assert logs == [run["instant"] for run in finished]
