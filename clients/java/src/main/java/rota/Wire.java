@@ -21,7 +21,16 @@ final class Wire {
             String run, long fence, String job, String handler, String instant, int attempt,
             String shard, String key, Object payload, String timer, String deaf,
             String traceparent, String payload_text, String local_time, String time_zone,
-            Integer retries_left, Guard guard) {}
+            Integer retries_left, Guard guard) {
+
+        /** An offer as nodes before 0.5.0 make it. */
+        Offer(String run, long fence, String job, String handler, String instant, int attempt,
+                String shard, String key, Object payload, String timer, String deaf,
+                String traceparent, String payload_text, String local_time, String time_zone) {
+            this(run, fence, job, handler, instant, attempt, shard, key, payload, timer, deaf,
+                    traceparent, payload_text, local_time, time_zone, null, null);
+        }
+    }
 
     record Guard(String job, String instant) {}
 

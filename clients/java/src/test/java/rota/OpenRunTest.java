@@ -38,7 +38,7 @@ class OpenRunTest {
 
     private OpenRun begin(Handler handler, Listener... listeners) throws InterruptedException {
         Wire.Offer offer = new Wire.Offer("r", 1, "j", "h", "", 1, "1/1", "k", null, null, "", "",
-                null, null, null, null, null);
+                null, null, null);
         Worker worker = new Worker("a").on("h", handler);
         List.of(listeners).forEach(worker::listen);
         OpenRun open = new OpenRun(offer, worker.settings(null), clock, news::release);
