@@ -26,6 +26,13 @@ import Testing
         #expect(places == [], "say with #expect what must hold")
     }
 
+    /// The scripts select the files of a module by this ending, and would not run any other.
+    @Test func `is in a file whose name ends in Tests`() {
+        for file in files where !file.path.hasSuffix("Tests.swift") {
+            #expect(!file.functionTexts.contains(where: \.isTest), "\(file.path)")
+        }
+    }
+
     @Test func `that returns in silence is found, and a closure that does is not`() {
         let file = sample(
             """

@@ -31,6 +31,12 @@ def test_the_details_are_short() -> None:
     assert 0 < sum(len(path.read_text().split()) for path in ROOT.glob("docs/reference/details/*.md")) <= 30_000
 
 
+def test_the_whole_manual_is_short() -> None:
+    texts = [path.read_text() for path in ROOT.glob("docs/**/*.md")]
+    written_by_hand = [text for text in texts if not re.search("<!-- Generated from|This page is generated", text)]
+    assert 0 < sum(len(text.split()) for text in written_by_hand) <= 85_000
+
+
 def test_no_page_has_more_than_three_cautions() -> None:
     cautions = {str(page): page.prose.partition("\n## Cautions\n")[2].partition("\n## ")[0] for page in GUIDES + RECIPES}
     assert not [page for page, text in cautions.items() if len(re.findall(r"^- ", text, re.M)) > 3]

@@ -1,6 +1,5 @@
 """Holds each worker library against clients/conformance, and then a copy of it with a planted mistake."""
 
-import re
 import shutil
 import subprocess
 import sys
@@ -32,14 +31,15 @@ def plant(path: Path, right: str, wrong: str) -> None:
 @pytest.mark.slow
 def test_swift(tmp_path: Path) -> None:
     conforms("Swift", [str(ROOT / ".build/debug/protocol-worker")])
-    # As one module, which needs no package around it.
-    for module in ROOT / "Sources/Clients/RotaWorker", ROOT / "Sources/System/HTTPClient", SUITE / "protocol-worker":
-        for source in module.glob("*.swift"):
-            text = re.sub(r".*import (RotaWorker|HTTPClient)\n|^\w+ (?=import )", "", source.read_text(), flags=re.M)
-            (tmp_path / source.name).write_text(text)
-    plant(tmp_path / "WorkLoop.swift", ", .now < lease.end {", " {")
-    flags = ["-swift-version", "6", "-wmo", "-suppress-warnings", "-package-name", "rota", "-I", ROOT / "Sources/System/C/CCurl", "-lcurl"]
-    subprocess.run(["swiftc", *flags, *sorted(tmp_path.glob("*.swift")), "-o", tmp_path / "planted"], check=True)
+    copy = shutil.copytree(ROOT / "Sources/Clients/RotaWorker", tmp_path / "RotaWorker")
+    plant(copy / "WorkLoop.swift", ", .now < lease.end {", " {")
+    swiftc = ["swiftc", "-swift-version", "6", "-wmo", "-suppress-warnings", "-package-name", "rota"]
+    swiftc += ["-I", ".", "-I", str(ROOT / "Sources/System/C/CCurl")]
+    for module in ROOT / "Sources/System/HTTPClient", copy:
+        as_library = ["-c", "-parse-as-library", "-emit-module", "-module-name", module.name, "-o", f"{module.name}.o"]
+        subprocess.run([*swiftc, *as_library, *sorted(module.glob("*.swift"))], cwd=tmp_path, check=True)
+    as_program = ["-o", "planted", "RotaWorker.o", "HTTPClient.o", "-lcurl"]
+    subprocess.run([*swiftc, *as_program, *sorted(SUITE.glob("protocol-worker/*.swift"))], cwd=tmp_path, check=True)
     is_caught("starts a handler after its lease", "nothing starts", "found [[], [], ['began']]", [str(tmp_path / "planted")])
 
 

@@ -26,8 +26,8 @@ def modules() -> list[str]:
 
 
 def files_of(module: str) -> list[str]:
-    """The names of the module's files that have tests."""
-    return sorted(path.name for path in (ROOT / "Tests" / module).rglob("*.swift") if "@Test" in path.read_text())
+    """The names of the module's files that have tests; a tidy test holds them to this ending."""
+    return sorted(path.name for path in (ROOT / "Tests" / module).rglob("*Tests.swift"))
 
 
 def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, side_by_side: bool = False) -> None:
