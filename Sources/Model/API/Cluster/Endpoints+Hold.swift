@@ -5,6 +5,9 @@ package import Vocabulary
 internal import Manifests
 
 extension Endpoints {
+    /// The header of a master's response to a change while the cluster is on hold.
+    package static let holdHeader = "Rota-Hold"
+
     package static let holdCluster = Endpoint<Nothing, Nothing, HoldRequest, HoldView>(
         method: .post,
         "/v1/cluster:hold",
@@ -41,9 +44,4 @@ package struct HoldView: PayloadStruct {
         .always("held", \.isHeld, "Whether the cluster is on hold."),
         .always("rev", \.revision, "The job list revision that includes this change."),
     ])
-}
-
-extension Endpoints {
-    /// The header of a master's response to a change while the cluster is on hold.
-    package static let holdHeader = "Rota-Hold"
 }

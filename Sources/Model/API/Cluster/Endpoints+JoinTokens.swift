@@ -65,7 +65,7 @@ package struct JoinTokenRequest: PayloadStruct {
             \.lifetime,
             "How long the token is valid; by default until it is revoked.",
             as: "90d",
-            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+            format: Duration.tokenLifetimeFormat
         ),
         .defaulted(
             "addresses",

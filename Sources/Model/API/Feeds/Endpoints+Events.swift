@@ -32,17 +32,8 @@ package struct EventsQuery: PayloadStruct {
     package var topics: [String] = []
 
     package static let table = FieldTable<Self>([
-        .optional(
-            "since",
-            \.since,
-            "Stream the changes after this position: the `rev` of an earlier event or listing.",
-            as: "1.4172"
-        ),
-        .optional(
-            "mode",
-            \.mode,
-            "Whether to send every change (the default) or only the latest state."
-        ),
+        .feedPosition(\.since),
+        .feedMode(\.mode),
         .defaulted(
             "topics",
             \.topics,

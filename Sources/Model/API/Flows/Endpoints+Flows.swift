@@ -57,6 +57,10 @@ package struct GraphQuery: PayloadStruct {
 package struct ChainActionView: PayloadStruct {
     /// Generated clients know the type by this name.
     package static let schemaName: String? = "Steered"
+    /// The code of a temporary refusal: another scheduled time is still running in the chain.
+    package static let busyCode = "chain-busy"
+    /// The code of a permanent refusal: another scheduled time has run in the chain since.
+    package static let overtakenCode = "instant-overtaken"
 
     package var jobs: [String] = []
     package var warnings: [Reason] = []
@@ -84,11 +88,4 @@ package struct ApprovalRequest: PayloadStruct {
             as: "checked"
         )
     ])
-}
-
-extension ChainActionView {
-    /// The code of a temporary refusal: another scheduled time is still running in the chain.
-    package static let busyCode = "chain-busy"
-    /// The code of a permanent refusal: another scheduled time has run in the chain since.
-    package static let overtakenCode = "instant-overtaken"
 }

@@ -73,8 +73,8 @@ package struct MessagesQuery: PayloadStruct {
 
     /// Whether `message` matches every filter other than `run`.
     package func matches(_ message: MessageView) -> Bool {
-        guard [nil, message.channel].contains(channel), [nil, message.job].contains(job),
-            [nil, message.state].contains(state)
+        guard channel.isNil(or: message.channel), job.isNil(or: message.job),
+            state.isNil(or: message.state)
         else { return false }
         let searchText = searchText.lowercased()
         return searchText.isEmpty

@@ -32,6 +32,9 @@ package struct ObjectHead: PayloadStruct {
         applySet = ObjectDocument.applySet(of: record.body)
     }
 
+    /// The object's kind and name, as in `pool/db`.
+    package var title: String { "\(kind)/\(name)" }
+
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "The object's kind, as in its manifest.", as: "job"),
         .tenant(\.tenant),

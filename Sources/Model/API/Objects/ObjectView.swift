@@ -90,11 +90,6 @@ package struct AnyObjectView: PayloadStruct {
     )
 }
 
-extension ObjectHead {
-    /// The object's kind and name, as in `pool/db`.
-    package var title: String { "\(kind)/\(name)" }
-}
-
 extension Field where Owner: Payload {
     /// The field `spec` of a response, whose property is `null` by default.
     static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {

@@ -14,17 +14,8 @@ package struct WatchQuery: PayloadStruct {
 
     package static let table = FieldTable<Self>([
         .defaulted("watch", \.isWatching, "Stream changes instead of returning a page."),
-        .optional(
-            "since",
-            \.since,
-            "Stream the changes after this position: the `rev` of an earlier event or listing.",
-            as: "1.4172"
-        ),
-        .optional(
-            "mode",
-            \.mode,
-            "Whether to send every change (the default) or only the latest state."
-        ),
+        .feedPosition(\.since),
+        .feedMode(\.mode),
     ])
 }
 
@@ -39,4 +30,23 @@ package struct ListRevisionView: PayloadStruct {
             "The job list revision; pass it as `since` to watch for later changes."
         )
     ])
+}
+
+extension Field where Owner: Payload {
+    static func feedPosition(_ path: Path<String?>) -> Self {
+        .optional(
+            "since",
+            path,
+            "Stream the changes after this position: the `rev` of an earlier event or listing.",
+            as: "1.4172"
+        )
+    }
+
+    static func feedMode(_ path: Path<OpenEnum<FeedMode>?>) -> Self {
+        .optional(
+            "mode",
+            path,
+            "Whether to send every change (the default) or only the latest state."
+        )
+    }
 }

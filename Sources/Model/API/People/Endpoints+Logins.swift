@@ -114,7 +114,7 @@ package struct PersonalTokenRequest: PayloadStruct {
             \.lifetime,
             "How long it is valid; at most as long as the caller's session or token.",
             as: "1d",
-            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+            format: Duration.tokenLifetimeFormat
         ),
     ])
 }

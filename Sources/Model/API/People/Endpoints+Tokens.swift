@@ -155,7 +155,7 @@ package struct TokenRequest: PayloadStruct {
             \.lifetime,
             "How long the token is valid.",
             as: "90d",
-            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+            format: Duration.tokenLifetimeFormat
         ),
     ])
 

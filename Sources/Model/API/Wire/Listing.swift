@@ -64,7 +64,7 @@ package struct PageQuery: PayloadStruct {
     }
 
     /// Where the page begins; an empty string, which scripts send for the first page, gives `nil`.
-    package var cursor: String? { rawCursor.isEmpty ? nil : rawCursor }
+    package var cursor: String? { rawCursor.nonEmpty }
 
     package static let table = FieldTable<Self>([
         .limit(\.limit),
@@ -85,7 +85,6 @@ extension Field where Owner: Payload {
 extension Problem {
     /// Returns the error for a cursor that no page has issued.
     package static func invalidCursor(_ text: String) -> Self {
-        let shown = String(text.prefix(40)).sanitized
-        return Problems.queries.cursorInvalid(shown)
+        Problems.queries.cursorInvalid(text.queryExcerpt)
     }
 }

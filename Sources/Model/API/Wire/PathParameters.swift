@@ -38,8 +38,10 @@ extension String: PathParameters {
 extension RunID: PathParameters {
     package static let segmentCount = 1
 
-    /// Converts the id to upper case, because people also type ids in lower case.
-    package init(segments: [String]) { self.init(segments.joined().uppercased()) }
+    package init(segments: [String]) { self = Self(segments.joined()).normalized }
+
+    /// The id in upper case, because people also type ids in lower case.
+    package var normalized: Self { Self(text.uppercased()) }
 
     package var segments: [String] { [text] }
 }

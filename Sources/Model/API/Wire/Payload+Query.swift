@@ -32,7 +32,7 @@ extension Payload {
         guard case .word(let words)? = (field.shape.entries + field.shape.choices).first,
             let word = (entry ?? given)?.string
         else { return Problem(.badRequest, Reasons.validation.atField(field.name, problem.reason)) }
-        return Problems.queries.unknownValue(field.name, String(word.prefix(40)).sanitized, words)
+        return Problems.queries.unknownValue(field.name, word.queryExcerpt, words)
     }
 
     /// The payload as query parameters, in the order of its field table and not yet encoded.
@@ -56,11 +56,16 @@ package enum QueryBoolean {
     }
 }
 
+extension String {
+    /// The start of a query parameter's name or value, made safe to quote in an error.
+    package var queryExcerpt: String { String(prefix(40)).sanitized }
+}
+
 extension Shape {
     /// Converts the query parameter `name` to a value; errors quote it as it appears in a URL.
     fileprivate func value(of name: String, _ texts: [String]) throws(Problem) -> Value {
         let text = texts.first ?? ""
-        let shown = String(text.prefix(40)).sanitized
+        let shown = text.queryExcerpt
         switch choices.first ?? self {
         case .list(let entry, count: _):
             let words = texts.flatMap { $0.split(separator: ",") }.map(String.init)

@@ -75,6 +75,8 @@ extension Duration: WireValue {
     package static var wireFormat: Format<Self> { format(DurationText.parseAllowingISO8601) }
     /// The format of the time until something is due, in which a negative duration means now.
     static var delayFormat: Format<Self> { format(DurationText.parseDelay) }
+    /// The format of how long a token is valid, which is at most ten years.
+    static let tokenLifetimeFormat = Format.duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
 
     private static func format(_ parse: @escaping @Sendable (String) -> Self?) -> Format<Self> {
         .parsed(

@@ -7,6 +7,8 @@ package import Vocabulary
 /// The build numbers of the apps in the calling process.
 package struct AppBuilds: Equatable, Sendable {
     package static let header = "Rota-Build"
+    /// The valid build numbers: those that every JSON parser reads exactly.
+    static let range = 0...1 << 53
 
     private var numbers: [String: Int] = [:]
 
@@ -16,7 +18,7 @@ package struct AppBuilds: Equatable, Sendable {
     package init?(_ text: String) {
         for entry in text.split(separator: ",") {
             let halves = entry.split(separator: "=").map { String($0.trimmed) }
-            guard halves.count == 2, let number = Int(halves[1]), (0...1 << 53).contains(number)
+            guard halves.count == 2, let number = Int(halves[1]), Self.range.contains(number)
             else { return nil }
             numbers[halves[0]] = number
         }

@@ -34,7 +34,7 @@ package struct DeclarationQuery: PayloadStruct {
             "The application's build number; if several builds are running, only the jobs "
                 + "declared by the highest apply.",
             as: 417,
-            format: .integer(in: 0...1 << 53)
+            format: .integer(in: AppBuilds.range)
         ),
     ])
 }
