@@ -15,7 +15,7 @@ import Vocabulary
             headers: seen.map { [(name: "last-event-id", value: $0)] } ?? []
         )
         let call = Call(request: request, principal: .anonymous, tenant: "default", captures: [:])
-        return try FeedResponse.revision(call)?.description
+        return try FeedResponse.position(call)?.list.description
     }
 
     @Test func `goes on behind what its reader has seen, whatever the address says`() throws {

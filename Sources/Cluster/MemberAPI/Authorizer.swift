@@ -20,6 +20,8 @@ internal import Vocabulary
 /// checked against the cluster's keys.
 package final class Authorizer: Sendable {
     private static let backupPath = Endpoints.backup().path
+    /// How often the use of one token is recorded at most.
+    private static let useInterval = Duration.seconds(60)
 
     private let replica: Replica
     private let keys: GossipKeys
@@ -113,7 +115,7 @@ package final class Authorizer: Sendable {
     private func recordUse(of digest: String, from address: String) {
         let now = SystemClock.monotonic
         let isDue = recorded.withLock { times in
-            if let last = times[digest], last.duration(to: now) < .seconds(60) { return false }
+            if let last = times[digest], last.duration(to: now) < Self.useInterval { return false }
             times[digest] = now
             return true
         }

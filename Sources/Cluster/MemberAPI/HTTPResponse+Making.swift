@@ -28,11 +28,6 @@ extension HTTPResponse {
         Self(Array(text.utf8), type: "text/plain; charset=utf-8")
     }
 
-    /// Returns all `items` as a single page; only for lists that are inherently short.
-    package static func page(_ items: [Value]) -> Self {
-        .json(["items": .array(items), "next": .null])
-    }
-
     /// Converts this JSON response to YAML if the request lists YAML first in `Accept`.
     func asYAML(ifWantedBy request: HTTPRequest) -> Self {
         guard request.header("accept")?.hasPrefix("application/yaml") == true,

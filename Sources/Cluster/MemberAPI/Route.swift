@@ -58,11 +58,9 @@ package struct Route: Sendable {
 
     /// Whether the route supports `tenant=*`.
     var listsAllTenants: Bool { parameters.contains(.tenants) }
-}
 
-// MARK: - Validating requests
+    // MARK: Validating requests
 
-extension Route {
     /// Validates `request` and returns its body, if that is a document.
     ///
     /// Unknown input is rejected, so that a client cannot assume that it took effect.
@@ -97,8 +95,7 @@ extension Route {
                 throw Problems.requests.parameterRepeated(name)
             }
             guard parameter.form != .toggle || QueryBoolean.parse(value) != nil else {
-                let shown = String(value.prefix(40)).sanitized
-                throw Problems.queries.notABoolean(name, shown)
+                throw Problems.queries.notABoolean(name, value.queryExcerpt)
             }
         }
     }
@@ -112,14 +109,13 @@ extension Route {
     }
 
     private func unknownParameterError(_ name: String) -> Problem {
-        let shown = String(name.prefix(40)).sanitized
         if name == Parameter.dryRun.name, method != "GET" {
             return Problems.requests.noDryRun(method, pattern, name)
         }
         let names = (parameters.map(\.name).filter { $0 != "tenant" } + ["tenant"]).sorted()
         let known = KnownNames(names, like: JobSpec.format.shape.allFields)
         return Problems.requests.noSuchParameter(
-            shown,
+            name.queryExcerpt,
             known.nearest(to: name),
             method,
             pattern,

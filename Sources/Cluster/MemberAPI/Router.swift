@@ -14,6 +14,9 @@ internal import Vocabulary
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws -> Principal
 
+    /// The longest forwarded address that is kept; valid ones are shorter.
+    private static let addressLength = 64
+
     package let routes: [Route]
     /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
     package var trustedProxies: [AddressRange] = []
@@ -70,7 +73,7 @@ package struct Router: Sendable {
         while trustedProxies.contains(where: { $0.contains(request.peer) }),
             let hop = hops.popLast()
         {
-            request.peer = String(hop.prefix(64))
+            request.peer = String(hop.prefix(Self.addressLength))
         }
         let open = OpenResponse(watchedBy: watch, slot: RequestSlot(among: shares))
         let response = await open.response { [request] in

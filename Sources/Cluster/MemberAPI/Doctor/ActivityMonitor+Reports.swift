@@ -5,6 +5,9 @@ internal import API
 internal import Vocabulary
 
 extension ActivityMonitor {
+    /// How long a log line may wait before standard error counts as unread.
+    private static let logDelayLimit = Duration.seconds(10)
+
     /// The findings for activities that keep failing or hang.
     var checkResults: [CheckResult] {
         let queue = LogQueue.standardError
@@ -13,7 +16,7 @@ extension ActivityMonitor {
             Reasons.checks.logUnread(queue.dropped),
             fix: "ls -l /proc/\(Machine.processID)/fd/2"
         )
-        return CheckResult.all(of: failures) + (queue.delay >= .seconds(10) ? [unread] : [])
+        return CheckResult.all(of: failures) + (queue.delay >= Self.logDelayLimit ? [unread] : [])
     }
 }
 

@@ -8,6 +8,8 @@ internal import Platform
 package import Vocabulary
 
 extension CheckResult {
+    /// The fix for time zone data that is missing or old.
+    package static let updateZoneData = "apt update && apt install tzdata"
     private static let day = Duration.seconds(86_400)
 
     /// Checks this host's clock, its time zone data and the disk that holds `folder`.
@@ -46,7 +48,7 @@ extension CheckResult {
     /// Fails if `zone` names a zone that is missing, and warns of a release from before last year.
     package static func zoneData(_ release: String, lacking zone: String?, at now: Instant) -> Self
     {
-        let fix = "apt update && apt install tzdata"
+        let fix = updateZoneData
         if let zone { return .fail(.tzdata, Reasons.checks.zoneMissing(zone), fix: fix) }
         guard let year = Int(release.prefix(4)), let present = Int(now.description.prefix(4)),
             year < present - 1

@@ -98,6 +98,17 @@ package struct CheckResult: Equatable, Sendable {
         }
         return .warn(.notifier, Reasons.checks.ofTenant(tenant, failure.what), fix: failure.hint)
     }
+
+    /// Signs in to a shared log store anew, since a daemon may have done so with an old password.
+    package static func ofLogStore(at url: String, as check: Check) async -> [CheckResult] {
+        do throws(LogError) {
+            _ = try await PostgresLogReader(url: url).lengths(of: [RunID("")])
+            return []
+        } catch {
+            let failure = Reasons.checks.logStoreFails("\(error)")
+            return [.fail(check, failure, fix: "check the URL in log-store-file or log-store")]
+        }
+    }
 }
 
 extension [CheckResult] {
@@ -115,19 +126,6 @@ extension [CheckResult] {
                 view.remedy = result.remedy
             }
             return Encoded(view)
-        }
-    }
-}
-
-extension CheckResult {
-    /// Signs in to a shared log store anew, since a daemon may have done so with an old password.
-    package static func ofLogStore(at url: String, as check: Check) async -> [CheckResult] {
-        do throws(LogError) {
-            _ = try await PostgresLogReader(url: url).lengths(of: [RunID("")])
-            return []
-        } catch {
-            let failure = Reasons.checks.logStoreFails("\(error)")
-            return [.fail(check, failure, fix: "check the URL in log-store-file or log-store")]
         }
     }
 }

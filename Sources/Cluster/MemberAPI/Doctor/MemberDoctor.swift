@@ -22,6 +22,8 @@ package struct MemberDoctor: Sendable {
     package static let timeout = Duration.seconds(20)
     /// The most peers that each member probes, so that calls grow linearly with the fleet.
     private static let peerLimit = 16
+    /// The peers that each round of the periodic self-check probes.
+    private static let selfCheckPeers = 2
 
     private let settings: MemberSettings
     private let store: any LeaseStore
@@ -65,9 +67,10 @@ package struct MemberDoctor: Sendable {
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
         await monitor.loop(.selfCheck, every: settings.timings.selfCheck) {
-            let failures = await checkResults(probing: 2, relays: true, more).compactMap {
-                $0.failure(foundBy: settings.name)
-            }
+            let failures = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
+                .compactMap {
+                    $0.failure(foundBy: settings.name)
+                }
             let former = exchange(&suspects, with: [])
             let lasting = failures.filter { failure in
                 former.contains { $0.member == failure.member && $0.name == failure.name }

@@ -26,6 +26,9 @@ package enum FeedFormat: Sendable {
         self == .lines ? EndpointDescription.lines : "text/event-stream"
     }
 
+    /// The first bytes of a feed, which tell a browser to reconnect after a second.
+    var preamble: [UInt8] { self == .serverSentEvents ? Array("retry: 1000\n\n".utf8) : [] }
+
     /// Encodes one whole event; a browser resumes from its `position`.
     func event(_ view: EventView, at position: FeedPosition?) -> [UInt8] {
         var bytes: [UInt8] = []
@@ -153,7 +156,7 @@ package final class FeedBody: HTTPBodyStream {
             (exchange(&state.isOpening, with: false), state.hasEnded)
         }
         if hasEnded { return nil }
-        if isOpening, form == .serverSentEvents { return Array("retry: 1000\n\n".utf8) }
+        if isOpening, form == .serverSentEvents { return form.preamble }
         do throws(FeedError) {
             // A listing never waits for changes, so it is read within the tenant's turn.
             let isListing = cursor.resumable == nil
@@ -168,9 +171,7 @@ package final class FeedBody: HTTPBodyStream {
         }
     }
 
-    package func cancel() {
-        cursor.cancel()
-    }
+    package func cancel() { cursor.cancel() }
 
     private func bytes(of items: [FeedItem]) -> [UInt8] {
         let isListing = cursor.resumable == nil
@@ -184,16 +185,12 @@ package final class FeedBody: HTTPBodyStream {
                 bytes += lagging(behind: behind, head: head)
             }
             guard let record = item.record else { continue }
-            let isLast =
-                index + 1 == items.count
-                || items[index + 1].record?.revision != record.revision
             let resumable = state.withLock { state in
-                if isLast, !isListing { state.resumable = record.revision }
+                if items.endsRevision(at: index), !isListing { state.resumable = record.revision }
                 return FeedPosition(list: state.resumable)
             }
-            let type = if case .delete = item { "delete" } else { "put" }
             form.open(at: isListing ? nil : resumable, &bytes)
-            text.append(record, type: type, resumable: resumable, to: &bytes)
+            text.append(record, type: item.type, resumable: resumable, to: &bytes)
             form.close(&bytes)
         }
         return bytes
@@ -245,5 +242,15 @@ extension FeedItem {
         case .put(let record), .delete(let record): record
         case .bookmark, .lagging: nil
         }
+    }
+
+    /// The event type of an item that has a `record`.
+    var type: String { if case .delete = self { "delete" } else { "put" } }
+}
+
+extension [FeedItem] {
+    /// Whether the record at `index` is the last of those that its revision has changed.
+    func endsRevision(at index: Int) -> Bool {
+        index + 1 == count || self[index + 1].record?.revision != self[index].record?.revision
     }
 }

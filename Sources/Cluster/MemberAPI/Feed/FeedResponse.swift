@@ -20,7 +20,7 @@ package enum FeedResponse {
         feed: ChangeFeed,
         kinds: Set<ObjectKind>?
     ) async throws -> HTTPResponse {
-        let since = try revision(call)
+        let since = try position(call)?.list
         let mode = try mode(call)
         let tenants = tenants(of: call, kinds: kinds)
         do throws(FeedError) {
@@ -57,9 +57,6 @@ package enum FeedResponse {
         }
         return position
     }
-
-    /// The revision of the job list to resume from; `nil` if the request gives no position.
-    static func revision(_ call: Call) throws -> Revision? { try position(call)?.list }
 
     /// Parses the `mode` parameter: `every`, which is the default, or `latest`.
     static func mode(_ call: Call) throws -> FeedMode {

@@ -83,11 +83,8 @@ final class TopicBody: HTTPBodyStream {
             (exchange(&state.isOpening, with: false), state.hasEnded)
         }
         if hasEnded { return nil }
-        if isOpening {
-            // Start with a bookmark, so that a client can list the current runs and resume here.
-            let start = form == .serverSentEvents ? Array("retry: 1000\n\n".utf8) : []
-            return start + bookmark()
-        }
+        // Start with a bookmark, so that a client can list the current runs and resume here.
+        if isOpening { return form.preamble + bookmark() }
         while let update = await mailbox.receive() {
             if case .broken = update { return nil }
             let bytes = bytes(of: update)
@@ -115,15 +112,14 @@ final class TopicBody: HTTPBodyStream {
         var text = FeedEventEncoder(for: watcher)
         for (index, item) in items.enumerated() {
             guard let record = item.record else { continue }
-            let isLast =
-                index + 1 == items.count || items[index + 1].record?.revision != record.revision
             let position = state.withLock { state in
-                if isLast, resumePoint != nil { state.position.list = record.revision }
+                if items.endsRevision(at: index), resumePoint != nil {
+                    state.position.list = record.revision
+                }
                 return state.position
             }
             form.open(at: position, &bytes)
-            let type = if case .delete = item { "delete" } else { "put" }
-            text.append(record, type: type, resumable: position, to: &bytes)
+            text.append(record, type: item.type, resumable: position, to: &bytes)
             form.close(&bytes)
         }
         let isSilent = state.withLock { state in

@@ -7,7 +7,6 @@ package import Vocabulary
 package struct LogBackup: Sendable {
     /// The page size, kept small because empty lines grow about fiftyfold on the wire.
     private static let pageBytes = 32_768
-    private static let timeout = Duration.seconds(5)
 
     /// The offsets still to read, excluding anything that an open run prints later.
     package private(set) var rest: Range<Int64>
@@ -46,12 +45,7 @@ package struct LogBackup: Sendable {
     package mutating func next() async throws -> SavedLog {
         let offset = rest.lowerBound
         do throws(LogError) {
-            let page = try await remote.fetchPage(
-                run.id,
-                from: offset,
-                limit: Self.pageBytes,
-                timeout: Self.timeout
-            )
+            let page = try await remote.fetchPage(run.id, from: offset, limit: Self.pageBytes)
             guard page.next > offset || rest.isEmpty, var part = LogPart(page, from: offset) else {
                 throw .unavailable("\(remote.node) has only \(page.end) bytes of the log")
             }
@@ -68,7 +62,7 @@ package struct LogBackup: Sendable {
     /// The progress and results that the run's task printed.
     private func facts() async throws(LogError) -> RunFacts {
         do throws(LogError) {
-            return try await remote.facts(of: run.id, timeout: Self.timeout)
+            return try await remote.facts(of: run.id, timeout: RemoteLog.readTimeout)
         } catch .noSuchLog {
             // The run has printed nothing yet.
             return RunFacts()

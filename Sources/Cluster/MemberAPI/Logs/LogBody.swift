@@ -27,10 +27,13 @@ package enum LogFormat: Sendable {
     package init(accept: String?) {
         let accept = accept ?? ""
         self =
-            accept.contains("text/event-stream")
-            ? .events
-            : accept.contains(LogEntry.segmentsType)
-                ? .segments : accept.contains("json") ? .lines : .plain
+            if accept.contains("text/event-stream") {
+                .events
+            } else if accept.contains(LogEntry.segmentsType) {
+                .segments
+            } else {
+                accept.contains("json") ? .lines : .plain
+            }
     }
 
     package var contentType: String {
@@ -191,8 +194,7 @@ package actor LogBody: HTTPBodyStream {
                 bytes += JSON.bytes(value(offset, line))
                 bytes.append(LogLine.newline)
             case .events:
-                bytes += Array("event: log\nid: \(reached)\n".utf8)
-                bytes += Array("data: ".utf8) + JSON.bytes(value(offset, line)) + [0x0A, 0x0A]
+                bytes += Self.event("log", id: reached, value(offset, line))
                 appendProgress(line, &bytes)
             }
         }
@@ -205,14 +207,19 @@ package actor LogBody: HTTPBodyStream {
         guard line.stream != .note, case .progress(let percent, let text) = ProgressLine(line.text)
         else { return }
         let progress = RunFacts.Progress(percent: percent, text: text)
-        bytes += Array("event: progress\ndata: ".utf8) + JSON.bytes(progress.value) + [0x0A, 0x0A]
+        bytes += Self.event("progress", progress.value)
     }
 
     private func appendGap(_ missing: Range<Int64>, _ bytes: inout [UInt8]) {
         guard format == .events else { return }
         let range: Value = [.integer(missing.lowerBound), .integer(missing.upperBound)]
-        bytes += Array("event: truncated\nid: \(missing.upperBound)\ndata: ".utf8)
-        bytes += JSON.bytes(["missing": range]) + [0x0A, 0x0A]
+        bytes += Self.event("truncated", id: missing.upperBound, ["missing": range])
+    }
+
+    /// Encodes one server-sent event; `id` is the offset at which a browser resumes after it.
+    private static func event(_ name: String, id: Int64? = nil, _ data: Value) -> [UInt8] {
+        let idLine = id.map { "id: \($0)\n" } ?? ""
+        return Array("event: \(name)\n\(idLine)data: ".utf8) + JSON.bytes(data) + [0x0A, 0x0A]
     }
 
     private func value(_ offset: Int64, _ line: LogLine) -> Value {
@@ -232,9 +239,7 @@ package actor LogBody: HTTPBodyStream {
         switch format {
         case .plain: return nil
         case .lines, .segments: return JSON.bytes(closing.value) + [0x0A]
-        case .events:
-            return Array("event: end\nid: \(offset)\ndata: ".utf8) + JSON.bytes(closing.value)
-                + [0x0A, 0x0A]
+        case .events: return Self.event("end", id: offset, closing.value)
         }
     }
 }

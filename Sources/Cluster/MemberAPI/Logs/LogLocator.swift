@@ -12,8 +12,6 @@ struct LogLocator {
     /// A log with a minimal first page.
     typealias Found = (log: RemoteLog, page: LogPage)
 
-    /// The timeout for the first read from the node that ran the run.
-    private static let timeout = Duration.seconds(5)
     /// The timeout for each node that may have a copy, and the most nodes to query.
     private static let copyTimeout = Duration.seconds(2)
     private static let copyLimit = 16
@@ -60,13 +58,12 @@ struct LogLocator {
     private func findInLogStore(_ run: RunRecord) async throws(LogError) -> Found? {
         guard var log = sharedLog(of: run) else { return nil }
         do throws(LogError) {
-            let page = try await log.head(of: run.id, timeout: Self.timeout)
+            let page = try await log.head(of: run.id)
             if !page.isComplete, await ifAvailable({ try await log.isAwaited() }) == false {
                 log.location = .abandoned
             }
             return (log, page)
-        } catch {
-            guard case .noSuchLog = error else { throw error }
+        } catch .noSuchLog {
             return nil
         }
     }
@@ -98,7 +95,7 @@ struct LogLocator {
         do {
             let own = try await originalLog(of: run)
             do throws(LogError) {
-                return (own, try await own.head(of: run.id, timeout: Self.timeout))
+                return (own, try await own.head(of: run.id))
             } catch {
                 throw Self.problem(error, of: run, in: own)
             }

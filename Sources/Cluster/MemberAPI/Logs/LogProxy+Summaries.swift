@@ -41,16 +41,10 @@ extension LogProxy {
         bytes: Int
     ) async -> [(offset: Int64, line: LogLine)]? {
         await Self.withTimeout {
-            await locator.tryRead(at: run, ifEmpty: LogTail()) {
-                let page = try await $0.fetchPage(
-                    run.id,
-                    from: 0,
-                    limit: bytes,
-                    timeout: Self.timeout
-                )
-                return LogTail(lines: page.lines, isWhole: false)
+            await locator.tryRead(at: run, ifEmpty: []) {
+                try await $0.fetchPage(run.id, from: 0, limit: bytes).lines
             }
-        }?.lines
+        }
     }
 
     /// The last log line of each of `runs` that has one and whose node responds within 5 s.
@@ -75,13 +69,13 @@ extension LogProxy {
 
 extension RemoteLog {
     fileprivate func tail(of run: RunID, bytes: Int) async throws(LogError) -> LogTail {
-        let first = try await head(of: run, timeout: .seconds(5))
+        let first = try await head(of: run)
         let start = max(0, first.end - Int64(bytes))
         var tail = LogTail()
         tail.isWhole = start == 0 && first.missing.isEmpty && (first.isComplete || location == .own)
         var offset = start
         while offset < first.end {
-            let page = try await fetchPage(run, from: offset, limit: bytes, timeout: .seconds(5))
+            let page = try await fetchPage(run, from: offset, limit: bytes)
             guard page.next > offset else { break }
             tail.lines += page.lines
             offset = page.next

@@ -1,5 +1,6 @@
 // Lets a member proxy the logs of all others, so that clients need not reach them.
 
+internal import API
 package import Gossip
 package import LockLease
 package import LogSink
@@ -10,6 +11,12 @@ internal import Platform
 
 /// Reads any run's log from this member, whether it is a master or a node.
 package struct LogProxy: Sendable {
+    /// How often ``output(of:limit:)`` looks again for a closed log, with growing pauses.
+    private static let outputRetries = 10
+    /// How far from the end of a log its last line is looked for, and how much of it is kept.
+    private static let tailBytes = 1_024
+    private static let lastLineBytes = 300
+
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
     package let client: MemberClient
@@ -40,7 +47,7 @@ package struct LogProxy: Sendable {
     /// The run whose id is in the path; throws 404 if it belongs to another tenant, or to a job
     /// that the caller's app token may not access.
     package func run(of call: Call) async throws -> RunRecord {
-        let id = RunID(call.capture("id").uppercased())
+        let id = RunID(call.capture("id")).normalized
         guard let run = try await Tenancy(store).run(id, of: call.tenant),
             call.filter.admits(run.name.name)
         else { throw Problem.noSuchRun(id) }
@@ -79,9 +86,9 @@ package struct LogProxy: Sendable {
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
     /// closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
-        for round in 0...10 {
+        for round in 0...Self.outputRetries {
             guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
-                first.isComplete || log.location == .abandoned || round == 10
+                first.isComplete || log.location == .abandoned || round == Self.outputRetries
             else {
                 guard members().contains(where: { $0.name == run.node && $0.state == .alive })
                 else { break }
@@ -105,13 +112,13 @@ package struct LogProxy: Sendable {
     package func lastLine(of run: RunRecord) async -> String? {
         guard !run.values.isMarkedOutcome else { return nil }
         let page = await locator.tryRead(at: run, ifEmpty: RemoteLog.emptyPage) { log in
-            let start = try await max(0, log.head(of: run.id, timeout: .seconds(5)).end - 1_024)
-            return try await log.fetchPage(run.id, from: start, limit: 2_048, timeout: .seconds(5))
+            let start = try await max(0, log.head(of: run.id).end - Int64(Self.tailBytes))
+            return try await log.fetchPage(run.id, from: start, limit: 2 * Self.tailBytes)
         }
         let lines = (page?.lines ?? []).filter { !$0.line.text.isEmpty }
         // Prefer task output to Rota's own notes, such as the size of an HTTP response.
         return (lines.last { $0.line.stream != .note } ?? lines.last).map {
-            String(decoding: $0.line.text.prefix(300), as: UTF8.self)
+            String(decoding: $0.line.text.prefix(Self.lastLineBytes), as: UTF8.self)
         }
     }
 }

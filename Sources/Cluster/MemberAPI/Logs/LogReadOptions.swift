@@ -17,9 +17,8 @@ struct LogReadOptions {
     let seen: Int64?
     /// The `Range` header, if the response is raw bytes and has no offset or limit.
     let range: LogByteRange?
-
     /// Whether the response is exactly the printed bytes, so that byte ranges apply.
-    var isBytes: Bool { format == .plain && streams == .both && !follows }
+    let isBytes: Bool
 
     init(_ query: LogQuery, of request: HTTPRequest) {
         format = LogFormat(accept: request.header("accept"))
@@ -31,9 +30,9 @@ struct LogReadOptions {
         follows = query.follows
         streams = query.streams.known ?? .both
         let isWhole = query.offset == nil && query.limit == nil
-        let isPlain = format == .plain && streams == .both && !follows
+        isBytes = format == .plain && streams == .both && !follows
         range =
-            isWhole && isPlain ? request.header("range").flatMap(LogByteRange.init(header:)) : nil
+            isWhole && isBytes ? request.header("range").flatMap(LogByteRange.init(header:)) : nil
     }
 }
 

@@ -23,6 +23,12 @@ struct RemoteLog: LogReader {
         case abandoned
     }
 
+    /// How long a read of one page may take, unless the caller says otherwise.
+    static let readTimeout = Duration.seconds(5)
+    private static let searchTimeout = Duration.seconds(60)
+    /// The longest that a node is asked to hold a long poll, and the timeout of that request.
+    private static let longestWait = Duration.seconds(25)
+    private static let waitTimeout = Duration.seconds(30)
     /// The page of a log to which nothing has been written.
     static let emptyPage = LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
 
@@ -38,7 +44,7 @@ struct RemoteLog: LogReader {
     var shared: (any LogReader)?
 
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
-        let page = try await fetchPage(run, from: offset, limit: limit, timeout: .seconds(5))
+        let page = try await fetchPage(run, from: offset, limit: limit)
         if case .copy(let holder) = location {
             return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
         }
@@ -46,17 +52,12 @@ struct RemoteLog: LogReader {
             await ifAvailable({ try await isAwaited() }) == false
         else { return page }
         let text = "\(node) did not finish this log; the log store has it up to byte \(page.end)"
-        return Self.completing(
-            page,
-            from: offset,
-            note: text,
-            evenIfEmpty: true,
-            at: SystemClock.wall
-        )
+        let now = SystemClock.wall
+        return Self.completing(page, from: offset, note: text, evenIfEmpty: true, at: now)
     }
 
     /// Fetches the smallest first page, which gives the log's length and whether it is complete.
-    func head(of run: RunID, timeout: Duration) async throws(LogError) -> LogPage {
+    func head(of run: RunID, timeout: Duration = readTimeout) async throws(LogError) -> LogPage {
         try await fetchPage(run, from: 0, limit: 1, timeout: timeout)
     }
 
@@ -65,7 +66,7 @@ struct RemoteLog: LogReader {
         _ run: RunID,
         from offset: Int64,
         limit: Int,
-        timeout: Duration
+        timeout: Duration = readTimeout
     ) async throws(LogError) -> LogPage {
         if let shared {
             do throws(LogError) {
@@ -160,12 +161,12 @@ struct RemoteLog: LogReader {
     func search(_ run: RunID, _ question: LogSearchOptions) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
             if let shared {
-                let hits: Value = try await withLogStoreTimeout(.seconds(60)) {
+                let hits: Value = try await withLogStoreTimeout(Self.searchTimeout) {
                     try await shared.search(run, for: question.needle, limit: question.limit).value
                 }
                 return LogHitsView(lenient: hits)
             }
-            let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
+            let hits = try await value(of: run, "log:search?\(question.query)", Self.searchTimeout)
             return LogHitsView(lenient: hits)
         } catch .noSuchLog(let run) {
             if location == .abandoned { return LogHitsView() }
@@ -183,12 +184,12 @@ struct RemoteLog: LogReader {
                 }
             }
         }
-        let wait = min(timeout, .seconds(25))
+        let wait = min(timeout, Self.longestWait)
         var query = "log?offset=\(offset)&limit=0&wait=\(wait.milliseconds)"
         if let tenant {
             query += "&\(ConnectionShares.relayedTenant)=\(PercentCoding.encode(tenant))"
         }
-        let status = await ifSuccessful { try await fetch(run, query, .seconds(30)).status }
+        let status = await ifSuccessful { try await fetch(run, query, Self.waitTimeout).status }
         // Avoid a tight loop while the node is unavailable or the run has printed nothing yet.
         if status != 200 {
             await Task.pause(for: .milliseconds(status == 404 ? 50 : 500))

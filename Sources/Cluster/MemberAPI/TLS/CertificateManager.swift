@@ -18,6 +18,9 @@ package final class CertificateManager: CertificateSource {
 
     private static let interval = Duration.seconds(10)
     private static let fileLimit = 1 << 20
+    /// The failure in a row that is logged first, and how many more lie between warnings: an hour's.
+    private static let firstWarning = 10
+    private static let warningPeriod = 360
 
     package let settings: TLSSettings
     private let name: NodeName
@@ -98,7 +101,7 @@ package final class CertificateManager: CertificateSource {
                     failures += 1
                     pause = min(pause, .milliseconds(100) * failures)
                     // The doctor's check of the certificate says when this becomes a problem.
-                    if failures % 360 == 10 {
+                    if failures % Self.warningPeriod == Self.firstWarning {
                         log.warning("certificate.not-renewed", ["why": "\(error)"])
                     }
                 }

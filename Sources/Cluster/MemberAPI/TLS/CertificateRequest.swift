@@ -10,6 +10,7 @@ package import Vocabulary
 package struct CertificateRequest: Sendable {
     /// The path at which masters accept certificate requests.
     package static let path = "/v1/member/certificates"
+    private static let publicKeyBytes = 4_096
 
     package let name: String
     package let hosts: [String]
@@ -18,7 +19,7 @@ package struct CertificateRequest: Sendable {
     /// Tries the masters among `members` in turn, and returns the first certificate issued, in PEM.
     func send(to members: [Member], by client: MemberClient) async throws(MemberError) -> String {
         let body: Value = [
-            "name": .string(name), "hosts": .array(hosts.map { .string($0) }),
+            "name": .string(name), "hosts": .of(hosts),
             "public_key": .string(publicKey),
         ]
         var reason = "no master is running. Start one"
@@ -47,7 +48,7 @@ extension CertificateRequest {
     package init(_ value: Value) throws {
         let hosts = (value["hosts"]?.array ?? []).compactMap(\.string)
         guard let name = value["name"]?.string, ObjectKey.isValid(name: name),
-            let key = value["public_key"]?.string, key.utf8.count <= 4_096,
+            let key = value["public_key"]?.string, key.utf8.count <= Self.publicKeyBytes,
             (1...TLSSettings.hostLimit).contains(hosts.count), hosts.allSatisfy(TLSSettings.isHost)
         else {
             throw Problems.requests.certificateRequestInvalid(TLSSettings.hostLimit)

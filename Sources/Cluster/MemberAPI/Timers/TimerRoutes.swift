@@ -51,18 +51,12 @@ package struct TimerRoutes: Sendable {
                 let view = try await change(.set, request.path, request.call, request.body)
                 return .json(view, status: view.result.known == .created ? 201 : 200)
             },
-            Route(Endpoints.cancelTimer, access) { request in
-                try await change(.cancel, request.path, request.call)
-            },
-            Route(Endpoints.retryTimer, access) { request in
-                try await change(.retry, request.path, request.call)
-            },
+            Route(Endpoints.cancelTimer, access) { try await change(.cancel, $0.path, $0.call) },
+            Route(Endpoints.retryTimer, access) { try await change(.retry, $0.path, $0.call) },
             Route(Endpoints.moveTimer, access) { request in
                 try await change(.move, request.path, request.call, request.body.request)
             },
-            Route(Endpoints.rerunTimer, access) { request in
-                try await change(.rerun, request.path, request.call)
-            },
+            Route(Endpoints.rerunTimer, access) { try await change(.rerun, $0.path, $0.call) },
             Route(Endpoints.changeTimers, access) { request in
                 let items = try await change(request.body.items, of: request.path, request.call)
                 return TimerBatchView { $0.items = items }
@@ -83,7 +77,7 @@ package struct TimerRoutes: Sendable {
         of job: String,
         _ call: Call
     ) async throws -> [TimerChangeView] {
-        let idempotencyHash = call.request.header("idempotency-key").map { key in
+        let idempotencyHash = call.idempotencyKey.map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
         guard let builds = call.request.header(AppBuilds.header).map(AppBuilds.init) ?? AppBuilds()
