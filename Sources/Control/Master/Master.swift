@@ -82,7 +82,7 @@ package struct Master: Sendable {
             ),
             provider: api.provider,
             log: log
-        ) { [gossip = services.gossip] in
+        ) {
             !gossip.members.lacking(.scopedCookies).contains { $0.role == .master }
         }
         let client = MemberClient(certificates: server.certificates) {
@@ -205,11 +205,7 @@ package struct Master: Sendable {
             let now = context.clock.now
             let steps: [() async throws -> Void] = [
                 { try await context.store.pruneLedger(at: now) },
-                {
-                    try await context.store.pruneAudit(
-                        before: now - context.api.auditAge
-                    )
-                },
+                { try await context.store.pruneAudit(before: now - context.api.auditAge) },
                 { try await context.editor.tenancy.finishRemovals() },
                 { try await context.operations.rejections.pruneRefusals() },
                 { try await context.operations.deliveries.prune() },

@@ -56,6 +56,7 @@ struct MasterContext: Sendable {
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
+    var keyRing: KeyRing { keys.keys.ring }
     var zones: ZoneCatalog { schedules.zones }
     var calendars: CalendarCache { operations.calendarCache }
     /// Access to the job list in the store.
@@ -77,8 +78,7 @@ struct MasterContext: Sendable {
 
     /// The listed members, plus nodes that are known only from their sessions in the store.
     func allMembers() async throws -> [Member] {
-        let listed = await listedMembers()
-        return try await store.members(completing: listed, as: .suspect)
+        try await store.members(completing: listedMembers(), as: .suspect)
     }
 
     /// The one tenant that is named, or else all of them.

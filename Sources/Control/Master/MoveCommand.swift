@@ -82,12 +82,8 @@ enum MoveCommand {
                 ]
                 return try await step.run(request, as: user, of: .master)
             }
-            if let file,
-                let folder = FileStore.realPath(file).flatMap({ path in
-                    path.lastIndex(of: "/").map { path[..<$0] }
-                })
-            {
-                let files = try StoreFiles(keeping: new, in: String(folder), for: user)
+            if let file, let real = FileStore.realPath(file), let slash = real.lastIndex(of: "/") {
+                let files = try StoreFiles(keeping: new, in: String(real[..<slash]), for: user)
                 (new, counts) = (files.url, try await files.checked(by: move))
             } else {
                 counts = try await move(to: new)

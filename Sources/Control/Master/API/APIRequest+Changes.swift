@@ -77,11 +77,8 @@ extension Reply {
 extension Reply<DeletedView> {
     /// The response to the deletion of an object.
     static func deleted(_ record: ObjectRecord, _ query: DryRunQuery) -> Self {
-        .changed(
-            DeletedView(record, isDryRun: query.isDryRun),
-            query,
-            headers: [record.revision.header]
-        )
+        let view = DeletedView(record, isDryRun: query.isDryRun)
+        return .changed(view, query, headers: [record.revision.header])
     }
 }
 

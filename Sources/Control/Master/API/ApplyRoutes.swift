@@ -53,27 +53,29 @@ struct ApplyRoutes: RouteGroup {
 }
 
 extension AppliedView {
-    fileprivate init(_ written: [WrittenObject]) {
+    private init(_ results: [Result], at revision: Revision) {
         self.init()
-        revision = written.map(\.record.revision).max() ?? .zero
-        results = written.map { object in
-            Result { result in
-                (result.kind, result.name) = (
-                    object.record.key.kind.rawValue, object.record.key.name
-                )
-                (result.action, result.diff) = (OpenEnum(object.action), object.diff)
-                (result.warnings, result.codedWarnings) = (
-                    object.warnings.map(\.text), object.warnings
-                )
-            }
-        }
+        self.revision = revision
+        self.results = results
         summary = Dictionary(grouping: results, by: \.action.text).mapValues(\.count)
     }
 
+    fileprivate init(_ written: [WrittenObject]) {
+        let results = written.map { object in
+            Result { result in
+                result.kind = object.record.key.kind.rawValue
+                result.name = object.record.key.name
+                result.action = OpenEnum(object.action)
+                result.diff = object.diff
+                result.warnings = object.warnings.map(\.text)
+                result.codedWarnings = object.warnings
+            }
+        }
+        self.init(results, at: written.map(\.record.revision).max() ?? .zero)
+    }
+
     fileprivate init(_ applied: AppliedManifests) {
-        self.init()
-        revision = applied.revision
-        results = applied.steps.map { step in
+        let results = applied.steps.map { step in
             Result { result in
                 result.kind = step.subject.kindName
                 result.name = step.name
@@ -85,6 +87,6 @@ extension AppliedView {
                 result.codedWarnings = step.warnings
             }
         }
-        summary = Dictionary(grouping: results, by: \.action.text).mapValues(\.count)
+        self.init(results, at: applied.revision)
     }
 }

@@ -69,7 +69,8 @@ struct CalendarDayRoutes: RouteGroup {
             timeout: .seconds(10),
             proxy: .none
         )
-        (call.redirectLimit, call.maximumResponse) = (5, ICalendar.Limits.bytes)
+        call.redirectLimit = 5
+        call.maximumResponse = ICalendar.Limits.bytes
         let response: HTTPClientResponse
         do {
             call.addresses = try AddressRule(

@@ -75,8 +75,6 @@ struct CalendarRoutes: RouteGroup {
         }
     }
 
-    // MARK: Reading
-
     private func view(
         _ record: ObjectRecord,
         _ filter: AppFilter
@@ -86,8 +84,6 @@ struct CalendarRoutes: RouteGroup {
         view.status = CalendarView.Status(usedBy: users.map(\.name).filter(filter.admits))
         return view
     }
-
-    // MARK: Changing
 
     private func reply(
         with calendar: WrittenObject,

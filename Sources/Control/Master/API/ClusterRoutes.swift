@@ -12,6 +12,10 @@ internal import Operations
 
 /// `GET /v1/cluster`, `/v1/events`, health, metrics and the index.
 struct ClusterRoutes: RouteGroup {
+    /// The summary names the few jobs with the most open runs, if they have this many.
+    private static let busyRunCount = 16
+    private static let busiestJobLimit = 3
+
     let master: MasterContext
 
     var routes: [Route] {
@@ -26,9 +30,7 @@ struct ClusterRoutes: RouteGroup {
         }
         Route(Endpoints.index, .role(.reader)) { _ in index }
         Route.openAPI("Cron for a fleet.") { MasterAPI.routes(master) }
-        Route(Endpoints.cluster, .role(.reader)) { request in
-            try await cluster(for: request.call)
-        }
+        Route(Endpoints.cluster, .role(.reader)) { try await cluster(for: $0.call) }
         master.events.route
     }
 
@@ -75,8 +77,10 @@ struct ClusterRoutes: RouteGroup {
 
     private static func busiestJobs(of runs: [RunRecord], namingTenants: Bool) -> [String: Int] {
         let names = runs.map { (namingTenants ? $0.name.tenant + ":" : "") + $0.name.name }
-        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +).filter { $1 >= 16 }
-        let most = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(3)
+        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +).filter {
+            $1 >= busyRunCount
+        }
+        let most = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(busiestJobLimit)
         return Dictionary(most.map { ($0, $1) }) { $1 }
     }
 }

@@ -16,19 +16,15 @@ struct JobNameMask {
     private static let cover = "***"
 
     private let filter: AppFilter
-    private let hidden: Set<String>
+    private var hidden: Set<String>
 
     /// Returns `nil` if the caller sees all jobs of the tenant.
     init?(_ master: MasterContext, for call: Call) async throws {
         guard call.filter.isLimited else { return nil }
         var names = try await master.openRuns(in: call.tenant).map(\.name.name)
         names += try await master.jobs(in: call.tenant, within: .all).map(\.key.name)
-        (filter, hidden) = (call.filter, Set(names.filter { !call.filter.admits($0) }))
-    }
-
-    private init(filter: AppFilter, hidden: Set<String>) {
-        self.filter = filter
-        self.hidden = hidden
+        filter = call.filter
+        hidden = Set(names.filter { !call.filter.admits($0) })
     }
 
     /// Returns `problem` as the caller of `call` may read it.
@@ -47,9 +43,9 @@ struct JobNameMask {
         let values = ([problem.reason] + problem.errors.map(\.reason)).flatMap(\.valueTexts)
         var names = Set(values.flatMap(words)).subtracting(given.flatMap(words))
         names = names.filter { !call.filter.admits(String($0)) }
-        guard !names.isEmpty, let all = try await Self(master, for: call) else { return problem }
-        let hidden = all.hidden.intersection(names.map(String.init))
-        return Self(filter: all.filter, hidden: hidden).applied(to: problem)
+        guard !names.isEmpty, var mask = try await Self(master, for: call) else { return problem }
+        mask.hidden.formIntersection(names.map(String.init))
+        return mask.applied(to: problem)
     }
 
     /// The parts of `text` that could be names.

@@ -16,13 +16,10 @@ struct KeyHolders: Sendable {
     /// Queries every member that is alive or suspect.
     static func fetch(_ master: MasterContext) async -> KeyHolders {
         let me = master.name
-        var responses: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
+        var responses: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keyRing)]
         let others = master.members.filter { $0.isPresent && $0.name != me }
-        for (name, response) in await master.client.fetchAll(
-            others,
-            MemberRoute.path,
-            within: timeout
-        ) {
+        let replies = await master.client.fetchAll(others, MemberRoute.path, within: timeout)
+        for (name, response) in replies {
             let held = ifSuccessful { try response.get() }.flatMap {
                 $0.status == 200 ? HeldKeys($0.body) : nil
             }

@@ -23,7 +23,7 @@ struct KeyRoutes: RouteGroup {
     }
 
     private func list() async -> KeyListing {
-        let ring = master.keys.keys.ring
+        let ring = master.keyRing
         let holders = await KeyHolders.fetch(master)
         let keys = EncryptedRing(ring, to: [:]).labels.map { label in
             var key = KeyView()
@@ -87,9 +87,8 @@ struct KeyRoutes: RouteGroup {
         let holders = await KeyHolders.fetch(master)
         let lacking = holders.lacking(id)
         guard lacking.isEmpty else {
-            throw Problems.hosts.keyNotEverywhere("\(id)", holders.describe(lacking)).with(extra: [
-                "lacking": .of(lacking.map(\.text))
-            ])
+            throw Problems.hosts.keyNotEverywhere("\(id)", holders.describe(lacking))
+                .with(extra: ["lacking": .of(lacking.map(\.text))])
         }
         let changed = try await master.changeKeys(audit: master.audit("key.use", "\(id)", call)) {
             ring throws(KeyRingError) in try ring.using(id)
@@ -112,10 +111,8 @@ struct KeyRoutes: RouteGroup {
         let holders = await KeyHolders.fetch(master)
         let encrypting = holders.mayEncrypt(with: id)
         guard encrypting.isEmpty else {
-            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(
-                extra: [
-                    "sealing": .of(encrypting.map(\.text))
-                ])
+            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting))
+                .with(extra: ["sealing": .of(encrypting.map(\.text))])
         }
         let audit = master.audit("key.delete", "\(id)", call)
         let changed = try await master.changeKeys(audit: audit) { ring throws(KeyRingError) in

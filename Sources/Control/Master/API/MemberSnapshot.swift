@@ -37,7 +37,7 @@ struct MemberSnapshot: Sendable {
     /// Takes the snapshot for `members`, by default all that the master knows.
     init(_ master: MasterContext, members: [Member]? = nil) async {
         let members = members ?? master.members
-        ring = master.keys.keys.ring
+        ring = master.keyRing
         head = await master.replica.position()
         me = master.name
         clocks = ClockSnapshot(master)
@@ -136,7 +136,8 @@ struct MemberSnapshot: Sendable {
     /// Classifies a clock offset by comparing it with `clockWarning` and `clockLimit`.
     static func clock(_ offset: Duration?) -> MemberView.Clock {
         guard let size = offset?.magnitude else { return .unknown }
-        return size > clockLimit ? .out : size > clockWarning ? .skewed : .ok
+        if size > clockLimit { return .out }
+        return size > clockWarning ? .skewed : .ok
     }
 
     /// Converts to milliseconds, rounded to three decimal places.

@@ -23,12 +23,8 @@ struct NodeRoutes: RouteGroup {
             )
             return Listing(request.query.page(of: members))
         }
-        Route(Endpoints.drainNode, .to(.drainNode)) { request in
-            try await change(request, to: request.body)
-        }
-        Route(Endpoints.undrainNode, .to(.drainNode)) { request in
-            try await change(request, to: nil)
-        }
+        Route(Endpoints.drainNode, .to(.drainNode)) { try await change($0, to: $0.body) }
+        Route(Endpoints.undrainNode, .to(.drainNode)) { try await change($0, to: nil) }
         Route(Endpoints.holdCluster, .to(.holdCluster)) { request in
             try await setHold(reason: request.body.reason, as: caller(request))
         }

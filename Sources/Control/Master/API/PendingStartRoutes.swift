@@ -63,14 +63,9 @@ struct PendingStartRoutes: RouteGroup {
             let filter = PendingStartFilter.tenant(request.call.listedTenant)
             found = try await master.store.pendingStarts(filter, limit: limit)
         }
-        var page = ListPage<Encoded<TriggerView>>(limit: limit)
-        for view in try await master.views(of: found.pendingStarts, for: caller(request)) {
-            guard page.add(view, cursor: "") else { break }
-        }
+        let views = try await master.views(of: found.pendingStarts, for: caller(request))
         // The stores can list pending starts only from the beginning, so there is no cursor.
-        page.next = nil
-        let hasMore = found.isCut || page.items.count < found.pendingStarts.count
-        return Listing(page, more: TruncationView { $0.hasMore = hasMore })
+        return Listing(truncating: views, to: limit, hasMore: found.isCut)
     }
 
     private func view(of cancelled: [PendingStart], left: Int? = nil) -> CancelledView {
@@ -128,5 +123,20 @@ extension TriggerView {
         notBefore = pendingStart.notBefore
         wait = reason
         waits = reason.text
+    }
+}
+
+extension Listing where More == TruncationView {
+    /// Creates a listing without a cursor from as many `views` as fit.
+    ///
+    /// `hasMore` says whether items exist besides `views`.
+    init(truncating views: [Item], to limit: Int, hasMore: Bool) {
+        var page = ListPage<Encoded<Item>>(limit: limit)
+        for view in views {
+            guard page.add(view, cursor: "") else { break }
+        }
+        page.next = nil
+        let isCut = hasMore || page.items.count < views.count
+        self.init(page, more: TruncationView { $0.hasMore = isCut })
     }
 }

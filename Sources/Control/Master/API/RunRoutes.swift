@@ -19,9 +19,7 @@ struct RunRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        Route(Endpoints.runs, .role(.reader)) { request in
-            try await list(request.query, request.call)
-        }
+        Route(Endpoints.runs, .role(.reader)) { try await list($0.query, $0.call) }
         Route(Endpoints.runsOfJob, .role(.reader)) { request in
             var query = RunsQuery()
             query.filter = request.query
@@ -105,7 +103,7 @@ struct RunRoutes: RouteGroup {
         _ record: ObjectRecord,
         isFiltered: Bool
     ) async throws -> String? {
-        guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
+        guard !record.isDeleted, let keep = record.validJob?.spec.keep else {
             return nil
         }
         if isFiltered, keep.runs > Self.countLimit {
@@ -180,11 +178,18 @@ extension RunFilter {
             throw Problem.reversedRange(from: from, to: through)
         }
         guard let cursor = query.page.cursor else { return }
-        guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
+        let characters = UInt8(ascii: "0")...UInt8(ascii: "Z")
+        guard cursor.utf8.count == RunID.textLength, cursor.utf8.allSatisfy(characters.contains)
+        else {
             throw Problem.invalidCursor(cursor)
         }
         before = RunID(cursor)
     }
+}
+
+extension RunID {
+    /// The number of characters in every id.
+    static let textLength = 26
 }
 
 extension Problem {

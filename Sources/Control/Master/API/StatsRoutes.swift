@@ -8,15 +8,17 @@ internal import Vocabulary
 
 /// `GET /v1/stats`, which reads only stored totals, and `GET /v1/jobs/{name}/stats`.
 struct StatsRoutes: RouteGroup {
+    private static let defaultDays = 7
+
     let master: MasterContext
 
     var routes: [Route] {
         Route(Endpoints.stats, .role(.reader)) { request in
             let query = request.query
             let tenant = request.tenant
-            guard
-                query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
-            else {
+            let isPaged = query.page != PageQuery()
+            let asksForDays = query.job != nil || query.days != nil
+            if query.day == nil ? isPaged : asksForDays {
                 throw Problems.routes.statsQueryInvalid()
             }
             try await master.store.addUpRuns()
@@ -32,7 +34,11 @@ struct StatsRoutes: RouteGroup {
             {
                 names = try await operations.jobs.nameHistory(of: record)
             }
-            let days = try await totals(ofLast: query.days ?? 7, of: names, in: tenant)
+            let days = try await totals(
+                ofLast: query.days ?? Self.defaultDays,
+                of: names,
+                in: tenant
+            )
             return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
         }
         Route(Endpoints.jobStats, .role(.reader), jobStats)
@@ -48,7 +54,7 @@ struct StatsRoutes: RouteGroup {
         let names = try await operations.jobs.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
         view.days = days.reversed().map { TotalsView($0.totals, on: $0.day, of: request.path) }
-        view.omitsTimers = ifValid { try Editor.decode(record) }?.spec.timers != nil
+        view.omitsTimers = record.validJob?.spec.timers != nil
         let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
         view.edits = try await operations.jobs.specEdits(of: record).filter {
             $0.updated >= start
@@ -104,7 +110,7 @@ struct StatsRoutes: RouteGroup {
             return page.listing(of: page.items.map { TotalsView($0.totals, on: day, of: $0.name) })
         }
         var views: [TotalsView] = []
-        for day in lastDays(query.days ?? 7) {
+        for day in lastDays(query.days ?? Self.defaultDays) {
             let sum = try await jobs(on: day).reduce(into: RunTotals(nil)) { $0.merge($1.totals) }
             views.append(TotalsView(sum, on: day, of: nil))
         }

@@ -31,7 +31,7 @@ struct WorkerRoutes: RouteGroup {
             let all = (try await workers(of: tenant) + drains).filter {
                 filter.admitsWorkers(of: $0.app)
             }
-            let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
+            let wanted = all.filter { request.query.app.isNil(or: $0.app) }
             let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
             var items = listed.items
             let pauses =
@@ -53,12 +53,8 @@ struct WorkerRoutes: RouteGroup {
             let listed = request.query.page.slice(of: found, by: \.cursor)
             return listed.listing(of: listed.items)
         }
-        Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
-            try await setPaused(true, request)
-        }
-        Route(Endpoints.resumeApp, .to(.pauseJob)) { request in
-            try await setPaused(false, request)
-        }
+        Route(Endpoints.pauseApp, .to(.pauseJob)) { try await setPaused(true, $0) }
+        Route(Endpoints.resumeApp, .to(.pauseJob)) { try await setPaused(false, $0) }
         Route(Endpoints.drainWorkers, .to(.pauseJob)) { request in
             try caller(request).requireWholeTenant()
             let host = request.path
@@ -67,9 +63,7 @@ struct WorkerRoutes: RouteGroup {
             }
             return try await setDrained(true, request)
         }
-        Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
-            try await setDrained(false, request)
-        }
+        Route(Endpoints.undrainWorkers, .to(.pauseJob)) { try await setDrained(false, $0) }
     }
 
     private func setPaused(

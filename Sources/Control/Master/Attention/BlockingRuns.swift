@@ -42,7 +42,7 @@ struct BlockingRuns: Sendable {
 
     private func isBlocking(_ run: RunRecord, at now: Instant) async throws -> Bool {
         guard let record = try await master.replica.object(run.name), !record.isDeleted,
-            record.uid == run.key.job, let job = ifValid({ try Editor.decode(record) }),
+            record.uid == run.key.job, let job = record.validJob,
             job.spec.overlap == .forbid, job.pause(at: now) == nil
         else { return false }
         // Most runs end before the next one is due, so that the store need not be asked.

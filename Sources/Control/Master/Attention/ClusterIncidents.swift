@@ -47,14 +47,8 @@ struct ClusterIncidents {
         for incident in try await master.notifierIncidents(of: tenant)
         where incident.tenant != nil || master.nodeWatch.outageReason == nil {
             let view = AttentionView(.messages, incident.what, hint: incident.hint)
-            entries.append(
-                entry(
-                    .notifierTrouble,
-                    incident.tenant ?? Incident.notifierSubject,
-                    view,
-                    of: incident.tenant
-                )
-            )
+            let subject = incident.tenant ?? Incident.notifierSubject
+            entries.append(entry(.notifierTrouble, subject, view, of: incident.tenant))
         }
         let nodes = master.members.aliveNodes
         if !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.draining] }) {

@@ -114,12 +114,8 @@ struct CurrentIncidents {
             lateness: master.settings.timings.overdueWork + max(.zero, held)
         )
         return incidents.map { key, incident in
-            var view = AttentionView(
-                .timers,
-                job: key.name,
-                incident.reason,
-                hint: "rota timer list \(key.name)"
-            )
+            let hint = "rota timer list \(key.name)"
+            var view = AttentionView(.timers, job: key.name, incident.reason, hint: hint)
             view.run = incident.failedRun
             return Entry(.init(.timers, of: key), view, since: incident.since)
         }
@@ -162,11 +158,8 @@ struct CurrentIncidents {
             guard let key = topic.job else { continue }
             // A failed read of the replica does not mean that the job is gone.
             do {
-                alerts.record(
-                    ScanSnapshot.Subject(try await master.replica.record(key), at: now),
-                    of: id,
-                    at: now
-                )
+                let job = ScanSnapshot.Subject(try await master.replica.record(key), at: now)
+                alerts.record(job, of: id, at: now)
             } catch { continue }
             if [.failed, .lost].contains(topic.kind) { failing.insert(key) }
         }
@@ -177,9 +170,8 @@ struct CurrentIncidents {
         for end in ends.filter(\.decidesHealth) { alerts.handleEnd(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
         // A failed shard, or a run of another schedule, may not be its job's newest run.
-        for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
-            RunID($0)
-        }) where read[id] == nil {
+        let failed = alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun)
+        for id in failed.map({ RunID($0) }) where read[id] == nil {
             read[id] = try await master.store.run(id)
         }
         return read
@@ -263,9 +255,15 @@ extension CurrentIncidents.Entry {
     fileprivate var order: (Int, Duration, Int, String) {
         let kind = incident.topic.kind
         let isFailure = AttentionView.Kind(kind) == .failing
+        let group =
+            switch kind {
+            case .hold: -1
+            case _ where kind.subject == .member: 0
+            case _ where !kind.isOfJob: 1
+            default: isFailure ? 3 : 2
+            }
         return (
-            kind == .hold
-                ? -1 : kind.subject == .member ? 0 : !kind.isOfJob ? 1 : isFailure ? 3 : 2,
+            group,
             isFailure ? incident.last.duration(to: .epoch) : .zero,
             kind.rank, incident.topic.subject + " " + incident.id
         )
@@ -308,6 +306,8 @@ extension CurrentIncidents {
     ///
     /// A larger group is summarized in one sentence.
     private static let nameLimit = 10
+    /// The most jobs that such a summary names.
+    private static let summaryLimit = 100
 
     /// Each job's entries, led by the most significant that is neither recovered nor silenced.
     private var byJob: [ObjectKey?: [Entry]] {
@@ -381,7 +381,7 @@ extension CurrentIncidents {
                 entry.ineligibility
             )
             var summary = AttentionView(.homeless, what, hint: "rota cluster status")
-            summary.jobs = group.prefix(100).map(\.view.job)
+            summary.jobs = group.prefix(Self.summaryLimit).map(\.view.job)
             return summary
         }
     }

@@ -60,20 +60,17 @@ struct IncidentDetails {
     private func addRun(of incident: Incident, to item: inout AttentionView) async throws {
         guard let key = incident.topic.job, let id = item.run,
             let record = try await master.replica.object(key),
-            let job = ifValid({ try Editor.decode(record) }),
-            item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
+            let job = record.validJob,
+            item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty,
+            let run = try await master.store.run(id)
         else { return }
-        let run = try await master.store.run(id)
-        guard let run else { return }
         if item.kind == .approval {
             item.approval = RunView.Approval(run, of: job.spec)
         } else if let graph = await ifAvailable({
             try await master.editor.graph(around: key.name, tenant: key.tenant)
         }) {
-            item.notRun = try await GraphViewer(master: master, graph: graph, filter: filter)
-                .countNotRun(
-                    after: run
-                )
+            let viewer = GraphViewer(master: master, graph: graph, filter: filter)
+            item.notRun = try await viewer.countNotRun(after: run)
         }
     }
 

@@ -108,7 +108,7 @@ final class NodeWatch: Sendable {
 
 extension MasterContext: SendingHost {
     var name: NodeName { settings.name }
-    var vault: Vault { keys.keys.ring.vault }
+    var vault: Vault { keyRing.vault }
     var members: [Member] { gossip.members }
 
     func deliver(_ delivery: MessageDelivery) async -> Attempt {

@@ -49,23 +49,15 @@ struct TenantSnapshot {
         entries += try await BlockingRuns(master: master).entries(among: open)
     }
 
-    private mutating func add(_ kind: Incident.Kind, _ subject: String, _ view: AttentionView) {
-        entries.append(
-            .init(Incident.Topic(kind, subject, in: tenant), view, since: master.clock.now)
-        )
-    }
-
     /// Updates the master's index of jobs, and reports the jobs that it could not decode.
     private mutating func findUnreadable() async {
         let deadline = SystemClock.monotonic + Self.timeout
         _ = await master.upcoming.order(of: tenant, after: master.clock.now, until: deadline)
         for name in await master.upcoming.unreadable(of: tenant) {
             let reason = Reasons.incidents.jobUnreadable()
-            add(
-                .unreadable,
-                name,
-                .init(.unreadable, job: name, reason, hint: "rota job show \(name)")
-            )
+            let view = AttentionView(.unreadable, job: name, reason, hint: "rota job show \(name)")
+            let topic = Incident.Topic(.unreadable, name, in: tenant)
+            entries.append(.init(topic, view, since: master.clock.now))
         }
     }
 
@@ -139,13 +131,8 @@ extension MasterContext {
                 let (word, name) = (kind.rawValue, record.key.name)
                 let reason = Reasons.health.valueMissing(word, name)
                 let view = AttentionView(.sealed, reason, hint: "rota \(word) show \(name)")
-                entries.append(
-                    .init(
-                        .init(.valueMissing, "\(word)/\(name)", in: record.key.tenant),
-                        view,
-                        since: now
-                    )
-                )
+                let topic = Incident.Topic(.valueMissing, "\(word)/\(name)", in: record.key.tenant)
+                entries.append(.init(topic, view, since: now))
             }
         }
         return entries

@@ -61,7 +61,7 @@ struct BackupRoutes: RouteGroup {
         case .objects(let key, let start):
             // Read the keys first, since a rotation may remove the one that the objects still use.
             try await master.keys.fetch()
-            let ring = master.keys.keys.ring
+            let ring = master.keyRing
             let (objects, last) = try await backup.objects(after: key, since: start)
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
             return (try await page(of: objects, encryptedWith: ring), next ?? .ledger(after: ""))

@@ -81,11 +81,10 @@ struct RestoreRoutes: RouteGroup {
             throw Self.unreadable
         }
         let audit = master.audit("restore.decrypt", old.clusterFingerprint, request.call)
-        var view = RestoredView()
         try await master.store.post([.audit(audit)])
         try await master.keys.adoptValues(encryptedWith: old)
-        view.revision = try await master.store.identify().head.revision
-        return view
+        let revision = try await master.store.identify().head.revision
+        return RestoredView { $0.revision = revision }
     }
 
     /// The page's objects, with the secrets that its `keys` decrypt encrypted for this cluster.

@@ -47,9 +47,8 @@ struct ConsoleRoutes: Sendable {
     private static func html(_ files: ConsoleFiles, under prefix: String) -> String {
         let base = "\(prefix)/console/\(files.version)"
         let links = files.preloadPaths.map { path in
-            let use =
-                path.hasSuffix(".js")
-                ? "modulepreload" : path.hasSuffix(".css") ? "stylesheet" : "icon"
+            let otherUse = path.hasSuffix(".css") ? "stylesheet" : "icon"
+            let use = path.hasSuffix(".js") ? "modulepreload" : otherUse
             return "<link rel=\"\(use)\" href=\"\(base)/\(path)\">"
         }
         return """

@@ -54,15 +54,10 @@ struct ManualRoutes: Sendable {
         else { return Self.failure("The manual has no such page. Its index is at /manual/") }
         // Each page has the rest of its policy in a meta element.
         let headers = [
-            ("Content-Type", type), ("Cache-Control", "max-age=300"),
-            ("Content-Security-Policy", "frame-ancestors 'none'"),
+            ("Cache-Control", "max-age=300"), ("Content-Security-Policy", "frame-ancestors 'none'"),
         ]
         do {
-            return HTTPResponse(
-                status: 200,
-                headers: headers,
-                body: .bytes(try FileStore.read(path))
-            )
+            return HTTPResponse(try FileStore.read(path), type: type, headers: headers)
         } catch {
             return Self.failure("This page of the manual cannot be read: \(error)", status: 500)
         }
@@ -74,7 +69,6 @@ struct ManualRoutes: Sendable {
     }
 
     private static func failure(_ text: String, status: Int = 404) -> HTTPResponse {
-        let headers = [("Content-Type", "text/plain; charset=utf-8")]
-        return HTTPResponse(status: status, headers: headers, body: .bytes(Array("\(text)\n".utf8)))
+        modified(.text(text + "\n")) { $0.status = status }
     }
 }

@@ -20,8 +20,7 @@ struct RunViewer {
         var specs: [UID: JobSpec?] = [:]
         var views: [RunView] = []
         for run in runs {
-            let isLost = run.state == .lost || (run.state.isOpen && !live.contains(run.session))
-            var view = RunView(run, isLost: isLost)
+            var view = RunView(run, liveSessions: live)
             if view.state == .lost, run.state.isOpen, run.values.outageGrace > .zero {
                 let reason = Reasons.why.inOutageGrace(run.values.outageGrace)
                 view.ending = reason
@@ -76,6 +75,14 @@ struct RunViewer {
         guard !run.state.isOpen, !run.state.isSuccessful else { return }
         let latest = try await master.runs(of: run.key.job, at: run.key.scheduledTime, limit: 1)
         view.mark = latest.first.flatMap(RunView.Mark.init)
+    }
+}
+
+extension RunView {
+    /// Creates the view of `run`, which is lost if it is open outside `liveSessions`.
+    init(_ run: RunRecord, liveSessions: Set<SessionID>) {
+        let isOrphan = run.state.isOpen && !liveSessions.contains(run.session)
+        self.init(run, isLost: run.state == .lost || isOrphan)
     }
 }
 

@@ -103,13 +103,8 @@ struct DoctorRoutes: RouteGroup {
         guard master.settings.tls?.authorityKeyFile != nil else { return [] }
         var results: [CheckResult] = []
         if try await RecoveryRecord.read(from: master.store) == nil {
-            results.append(
-                .warn(
-                    .settings,
-                    Reasons.checks.noRecoveryFile(),
-                    fix: "rota-master recovery create"
-                )
-            )
+            let fix = "rota-master recovery create"
+            results.append(.warn(.settings, Reasons.checks.noRecoveryFile(), fix: fix))
         }
         let running = master.members.filter { $0.role == .master && $0.isPresent }.map(
             \.httpAddress
@@ -124,13 +119,8 @@ struct DoctorRoutes: RouteGroup {
                 return running.contains(address) || certificate?.covers(host) == true
             }
             guard !isUsable else { continue }
-            results.append(
-                .warn(
-                    .members,
-                    Reasons.checks.joinTokenOutdated(token.name),
-                    fix: "rota cluster join-token create --help"
-                )
-            )
+            let fix = "rota cluster join-token create --help"
+            results.append(.warn(.members, Reasons.checks.joinTokenOutdated(token.name), fix: fix))
         }
         return results
     }

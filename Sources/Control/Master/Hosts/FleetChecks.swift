@@ -10,6 +10,8 @@ internal import Vocabulary
 /// Checks members using their state in gossip.
 enum FleetChecks {
     static let upgradeHint = Reasons.checks.update()
+    /// The most members that are named for each of the values on which they differ.
+    private static let nameLimit = 3
 
     /// The findings for the whole cluster; `liveNodes` lists the nodes with a session in the store.
     static func of(_ members: [Member], liveNodes: [NodeName]) -> [CheckResult] {
@@ -21,7 +23,7 @@ enum FleetChecks {
                 on: "time zone data",
                 \.zoneData,
                 among: present.aliveNodes,
-                fix: "apt update && apt install tzdata"
+                fix: CheckResult.updateZoneData
             ),
         ].compactMap(\.self)
         if liveNodes.isEmpty, present.aliveNodes.isEmpty {
@@ -72,8 +74,8 @@ enum FleetChecks {
         let parts = groups.map { value, members in
             Reasons.checks.heldBy(
                 value,
-                members.prefix(3).map(\.name),
-                members.count > 3 ? members.count - 3 : nil
+                members.prefix(nameLimit).map(\.name),
+                members.count > nameLimit ? members.count - nameLimit : nil
             )
         }
         return .warn(check, Reasons.checks.differs(what, parts), fix: fix)
@@ -91,7 +93,7 @@ enum FleetChecks {
             CheckResult.fail(
                 .tzdata,
                 Reasons.checks.lacksZone(ZonePackage.reason(lacking: $0)),
-                fix: "apt update && apt install tzdata"
+                fix: CheckResult.updateZoneData
             )
         }
         return [.ok(.members, "it is running"), replica(of: member, lag: lag)] + zones
@@ -131,9 +133,7 @@ enum FleetChecks {
         return offset.magnitude > MemberSnapshot.clockLimit
             ? .fail(.clock, detail, fix: fix) : .warn(.clock, detail, fix: fix)
     }
-}
 
-extension FleetChecks {
     /// Compares the connections that a busy cluster takes with what the store's server allows.
     static func connections(
         _ budget: ConnectionBudget,

@@ -39,7 +39,7 @@ struct HostAdmission {
             try await requireFree(name)
         }
         var admission = AdmissionView()
-        admission.secrets.keys = master.keys.keys.ring.text
+        admission.secrets.keys = master.keyRing.text
         admission.secrets.storeURL = master.settings.store.current()
         admission.secrets.storeFiles = try StoreFiles.contents(namedIn: admission.secrets.storeURL)
         admission.secrets.authority = try master.trustedCertificate()
@@ -68,7 +68,7 @@ struct HostAdmission {
         let now = master.clock.now
         guard case .joinToken(let name) = ticket.kind else {
             try Self.refusingOnError {
-                try ticket.check(key: master.keys.keys.ring.activeKey, at: now)
+                try ticket.check(key: master.keyRing.activeKey, at: now)
             }
             return nil
         }

@@ -45,7 +45,7 @@ struct InvitationRoutes: RouteGroup {
         let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
         if role != nil { _ = try master.authority() }
         let end = master.clock.now + lifetime
-        let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.activeKey) }
+        let ticket = role.map { Ticket(for: $0, until: end, key: master.keyRing.activeKey) }
         let invitation = Invitation(
             addresses: [master.address],
             authority: try master.trustedCertificate(),

@@ -26,6 +26,8 @@ struct MemberRemover: Sendable {
     /// How long to wait for the other members at each step of the key rotation.
     private static let timeout = Duration.seconds(20)
     private static let interval = Duration.milliseconds(200)
+    /// The terms to wait for a live session, which leaves a margin for the node's clock.
+    private static let termsToWait = 1.2
 
     let master: MasterContext
     let name: NodeName
@@ -99,7 +101,7 @@ struct MemberRemover: Sendable {
     private func closeRuns(isConfirmedGone: Bool) async throws -> Int {
         for session in try await sessions() where session.isLive {
             // Wait until the node must consider its session expired, and starts nothing more.
-            if !session.isGone { try await pause(session.term * 1.2) }
+            if !session.isGone { try await pause(session.term * Self.termsToWait) }
             _ = try await master.store.expire(session.id, observed: session.beat)
         }
         let left = try await sessions()
@@ -139,14 +141,11 @@ struct MemberRemover: Sendable {
             // Runs with an outage grace may still be alive. Any node takes them over when it ends.
             let open = try await store.openRuns(of: session)
             let spared = Set(open.filter { $0.values.outageGrace > .zero }.map(\.id))
-            while case let lost = try await store.takeOver(
-                session,
-                by: own,
-                limit: 100,
-                sparing: spared
-            ),
-                !lost.isEmpty
-            { count += lost.count }
+            while true {
+                let lost = try await store.takeOver(session, by: own, limit: 100, sparing: spared)
+                if lost.isEmpty { break }
+                count += lost.count
+            }
         }
         try await store.closeSession(own)
         return count

@@ -44,17 +44,10 @@ struct BackfillRoutes: RouteGroup {
                 limit: limit,
                 as: caller(request)
             )
-            var page = ListPage<Encoded<BackfillStatusView>>(limit: limit)
-            for progress in found {
-                var view = BackfillStatusView(progress, request.call.filter)
-                view.items = nil
-                guard page.add(view, cursor: "") else { break }
+            let views = found.map { progress in
+                modified(BackfillStatusView(progress, request.call.filter)) { $0.items = nil }
             }
-            page.next = nil
-            return Listing(
-                page,
-                more: TruncationView { $0.hasMore = hasMore || page.items.count < found.count }
-            )
+            return Listing(truncating: views, to: limit, hasMore: hasMore)
         }
         Route(Endpoints.backfill, .role(.reader)) { request in
             BackfillStatusView(
@@ -109,10 +102,9 @@ extension BackfillStatusView {
         }
         let isInProgress = count(of: .waiting) + count(of: .running) > 0
         let hasGaps = count(of: .failed) + count(of: .cut) + count(of: .notRun) > 0
-        state = OpenEnum(
-            isInProgress
-                ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
-        )
+        let outcome: State = hasGaps ? .failed : .succeeded
+        let end = cancelledBy == nil ? outcome : .cancelled
+        state = OpenEnum(isInProgress ? .running : end)
         items = progress.items.map { found in
             Item { item in
                 item.scheduledTime = found.scheduledTime

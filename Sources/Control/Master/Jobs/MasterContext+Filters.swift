@@ -70,17 +70,11 @@ extension MasterContext {
     /// The newest runs of `job`, optionally only those of one scheduled time or in some states.
     func runs(
         of job: UID,
-        at scheduledTime: Instant? = nil,
+        at time: Instant? = nil,
         states: Set<RunState> = [],
         limit: Int
     ) async throws -> [RunRecord] {
-        var filter = RunFilter()
-        filter.job = job
-        filter.from = scheduledTime
-        filter.through = scheduledTime
-        filter.states = states
-        filter.limit = limit
-        return try await runs(filter)
+        try await runs(.matching(job: job, states: states, from: time, through: time, limit: limit))
     }
 
     /// All open runs of `tenant`, or of all tenants, newest first and without a limit.

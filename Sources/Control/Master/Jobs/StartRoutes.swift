@@ -68,12 +68,13 @@ extension MasterContext {
         waiting wait: Duration,
         within filter: AppFilter
     ) async -> StartView {
+        let key = pendingStart.key
         var start = StartView()
         start.pendingStart = pendingStart.id.rawValue
         start.job = pendingStart.name.name
-        start.scheduledTime = pendingStart.key.scheduledTime
-        start.attempt = pendingStart.key.attempt
-        start.warnings = await overlapWarnings(of: pendingStart.key.job, within: filter)
+        start.scheduledTime = key.scheduledTime
+        start.attempt = key.attempt
+        start.warnings = await overlapWarnings(of: key.job, within: filter)
         let deadline = SystemClock.monotonic + wait
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,
@@ -81,12 +82,8 @@ extension MasterContext {
         {
             // The start is already committed, even if this query fails.
             start.run = await ifSuccessful {
-                try await runs(
-                    of: pendingStart.key.job,
-                    at: pendingStart.key.scheduledTime,
-                    limit: 50
-                )
-                .last { $0.key.attempt >= pendingStart.key.attempt }?.id
+                try await runs(of: key.job, at: key.scheduledTime, limit: 50)
+                    .last { $0.key.attempt >= key.attempt }?.id
             }
             pause = min(pause * 2, .milliseconds(250))
         }

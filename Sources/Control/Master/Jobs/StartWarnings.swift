@@ -13,6 +13,8 @@ internal import Vocabulary
 extension MasterContext {
     /// The number of a job's latest runs that are searched for one that may still be alive.
     private static let searchedRuns = 5
+    /// How long after an edit a response still counts as the response to that edit.
+    private static let editResponseTime = Duration.seconds(15)
 
     /// Warns of runs of `job` or its downstream jobs that may be alive on an unreachable node.
     ///
@@ -92,7 +94,7 @@ extension MasterContext {
                     ),
                 // Warn only in response to the edit that removed the run.
                 withdrawn.editedAt == job.eras.last?.until,
-                withdrawn.editedAt.duration(to: now) < .seconds(15)
+                withdrawn.editedAt.duration(to: now) < Self.editResponseTime
             else { return [] }
             return [Reasons.warnings.startCancelled(withdrawn.scheduledAt, record.key.name)]
         }

@@ -11,13 +11,16 @@ internal import Vocabulary
 
 /// The routes under `/v1/incidents` and `/v1/silences`.
 struct IncidentRoutes: RouteGroup {
+    private static let defaultAcknowledgement = Duration.seconds(86_400)
+    private static let defaultSilence = Duration.seconds(3_600)
+
     let master: MasterContext
 
     var routes: [Route] {
         Route(Endpoints.incidents, .role(.reader)) { request in
             let current = try await CurrentIncidents(master, for: request.call)
             let open = request.query.slice(of: current.entries, by: \.incident.sortKey)
-            return open.listing(of: current.views(of: Array(open.items)))
+            return open.listing(of: current.views(of: open.items))
         }
         Route(Endpoints.acknowledge, .to(.silenceIncidents)) { request in
             let open = try await CurrentIncidents(master, of: request.tenant).entries
@@ -25,7 +28,7 @@ struct IncidentRoutes: RouteGroup {
                 try await operations.messages.acknowledge(
                     request.path,
                     among: open.map(\.incident),
-                    for: request.body.length ?? .seconds(86_400),
+                    for: request.body.length ?? Self.defaultAcknowledgement,
                     reason: request.body.reason,
                     as: caller(request)
                 )
@@ -57,7 +60,7 @@ struct IncidentRoutes: RouteGroup {
             let silence = try await operations.messages.silence(
                 request.body.subject,
                 from: request.body.start,
-                for: request.body.quiet.length ?? .seconds(3_600),
+                for: request.body.quiet.length ?? Self.defaultSilence,
                 reason: request.body.quiet.reason,
                 as: caller(request)
             )

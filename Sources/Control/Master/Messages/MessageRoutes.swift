@@ -11,6 +11,9 @@ internal import Vocabulary
 
 /// The routes under `/v1/messages`, and the test of a channel.
 struct MessageRoutes: RouteGroup {
+    /// How much of a receipt that is sent as a form is read.
+    private static let formBytes = 8_192
+
     let master: MasterContext
     private var log: MessageLog { operations.messageLog }
 
@@ -42,8 +45,7 @@ struct MessageRoutes: RouteGroup {
         }
         Route(Endpoints.receipt, .open, recordReceipt)
         Route(Endpoints.testChannel, .to(.sendMessage)) { request in
-            let key = request.key(.channel)
-            let name = try await master.editor.record(key).key.name
+            let name = try await master.editor.record(request.key(.channel)).key.name
             let ids = try await operations.messages.send(
                 MessageRequest(
                     channel: name,
@@ -65,7 +67,7 @@ struct MessageRoutes: RouteGroup {
         // Messages have their recipients' addresses, and belong to the tenant as its policies do.
         guard !request.call.filter.isLimited else { return Listing(all: []) }
         let query = request.query
-        let id = query.run.map { RunID($0.text.uppercased()) }
+        let id = query.run?.normalized
         var start: Instant?
         if let id,
             let run = try await master.editor.tenancy.run(id, of: request.tenant)
@@ -109,8 +111,10 @@ struct MessageRoutes: RouteGroup {
             throw Problems.routes.noSuchReceipt()
         }
         let body = request.call.request.body
-        let form = String(decoding: body.prefix(8_192), as: UTF8.self).split(separator: "&")
-            .map { $0.split(separator: "=").map(String.init) }
+        let form = String(decoding: body.prefix(Self.formBytes), as: UTF8.self).split(
+            separator: "&"
+        )
+        .map { $0.split(separator: "=").map(String.init) }
         guard
             let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last

@@ -20,7 +20,7 @@ struct MessageRuleRoutes: RouteGroup {
             FilledView(
                 try await operations.messages.preview(
                     request.path,
-                    of: RunID(request.query.run.text.uppercased()),
+                    of: request.query.run.normalized,
                     language: request.query.language.map(MessageLanguage.init) ?? .english,
                     as: caller(request)
                 )
@@ -65,10 +65,7 @@ struct MessageRuleRoutes: RouteGroup {
         let spec = try TemplateSpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
         var incident = Incident.example(in: caller.tenant, at: master.clock.now)
         if let run = body.run {
-            incident = try await operations.messages.incident(
-                about: RunID(run.text.uppercased()),
-                caller
-            )
+            incident = try await operations.messages.incident(about: run.normalized, caller)
         }
         let language: MessageLanguage? = body.language.map(MessageLanguage.init) ?? .english
         let wording = AlertRenderer(

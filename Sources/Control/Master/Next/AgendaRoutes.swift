@@ -46,7 +46,7 @@ struct AgendaRoutes: RouteGroup {
                 break
             }
             guard let record = try await master.replica.object(summary.key),
-                let job = ifValid({ try Editor.decode(record) }),
+                let job = record.validJob,
                 let schedule = try await master.schedules.schedule(of: record, job)
             else { continue }
             table.add(record.key.name, job, schedule)
@@ -86,15 +86,15 @@ struct AgendaRoutes: RouteGroup {
         in tenant: String
     ) async throws {
         let deadline = Self.deadline
-        let step = 100
+        let batchSize = 100
         var recent: [UID: [RunRecord]] = [:]
         for (index, item) in view.items.enumerated() {
             guard SystemClock.monotonic < deadline, let job = jobs[item.job] else {
                 view.isComplete = false
                 return
             }
-            if index.isMultiple(of: step) {
-                let batch = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
+            if index.isMultiple(of: batchSize) {
+                let batch = view.items[index...].prefix(batchSize).compactMap { jobs[$0.job]?.uid }
                 recent = try await master.store.recentRuns(
                     of: batch,
                     count: DurationHistory.usualCount

@@ -36,7 +36,7 @@ struct LoadRoutes: RouteGroup {
             let key = ObjectKey(tenant: request.tenant, kind: .job, name: dueJob.name)
             if request.call.filter.admits(key.name),
                 let record = try await master.replica.object(key),
-                let job = ifValid({ try Editor.decode(record) }),
+                let job = record.validJob,
                 let schedule = try await master.schedules.schedule(of: record, job)
             {
                 table.add(dueJob.name, schedule, from: dueJob.due, besides: job.plannedPauses)

@@ -128,7 +128,7 @@ struct NextRoutes: RouteGroup {
         guard filter.app.admits(dueJob.name), filter.text.isIn(dueJob.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: dueJob.name)
         guard let record = try await master.replica.object(key),
-            let job = ifValid({ try Editor.decode(record) }), filter.matches(job),
+            let job = record.validJob, filter.matches(job),
             let schedule = try await master.schedules.schedule(of: record, job)
         else { return nil }
         return Row(due: dueJob.due, record: record, job: job, schedule: schedule)

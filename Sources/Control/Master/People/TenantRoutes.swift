@@ -12,9 +12,8 @@ struct TenantRoutes: RouteGroup {
 
     var routes: [Route] {
         Route(Endpoints.tenants, .signedIn) { request in
-            let tenants = request.query.slice(of: try await names(for: request.call.principal)) {
-                $0
-            }
+            let all = try await names(for: request.call.principal)
+            let tenants = request.query.slice(of: all, by: \.self)
             var views: [TenantView] = []
             for name in tenants.items { views.append(try await view(name)) }
             return tenants.listing(of: views)

@@ -28,7 +28,13 @@ struct UserRoutes: RouteGroup {
             view.link = link(code, request.call)
             return view
         }
-        Route(Endpoints.user, access, show)
+        Route(Endpoints.user, access) { request in
+            let (user, sessions) = try await operations.users.user(
+                request.path,
+                as: caller(request)
+            )
+            return modified(UserView(user)) { $0.sessions = sessions.map(Encoded.init) }
+        }
         Route(Endpoints.changeUser, access) { request in
             let changed = try await operations.users.update(
                 request.path,
@@ -63,15 +69,6 @@ struct UserRoutes: RouteGroup {
             try await operations.users.signOut(user: request.path, as: caller(request))
             return Nothing()
         }
-    }
-
-    private func show(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws -> UserView {
-        let (user, sessions) = try await operations.users.user(request.path, as: caller(request))
-        var view = UserView(user)
-        view.sessions = sessions.map(Encoded.init)
-        return view
     }
 
     private func link(_ code: LoginSecret, _ call: Call) -> String {

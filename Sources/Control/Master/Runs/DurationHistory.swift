@@ -18,6 +18,8 @@ struct DurationHistory {
     private static let minimumSamples = 5
     private static let minimumPercent = 20
     private static let minimumMilliseconds: Int64 = 500
+    /// The newest samples, which must be nearer to the new duration than to the old one.
+    private static let latestCount = 3
 
     /// Oldest first.
     private let samples: [Sample]
@@ -81,7 +83,7 @@ struct DurationHistory {
         else { return nil }
         let old = Self.median(best.before)
         let new = Self.median(best.after)
-        let latest = Self.median(samples.suffix(3))
+        let latest = Self.median(samples.suffix(Self.latestCount))
         let percent = Int((Double(new - old) * 100 / Double(max(1, old))).rounded())
         guard abs(percent) >= Self.minimumPercent, abs(new - old) >= Self.minimumMilliseconds,
             abs(latest - new) < abs(latest - old)

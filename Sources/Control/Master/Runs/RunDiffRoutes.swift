@@ -13,10 +13,9 @@ struct RunDiffRoutes: RouteGroup {
     private static let lineLimit = 50
     private static let firstLineLimit = 10
     /// The number of bytes read from each end of the run's log.
-    ///
-    /// Four times as many are read for the run it is compared with, since a successful run goes on
-    /// writing past the point where a failed one stops.
     private static let logBytes = 256 << 10
+    /// The same for the other run, which has gone on writing past the point where a failed one stops.
+    private static let otherLogBytes = 4 * logBytes
 
     let master: MasterContext
 
@@ -31,14 +30,14 @@ struct RunDiffRoutes: RouteGroup {
         }
         let other: RunRecord? =
             if let id = request.query.other {
-                try await operations.runs.run(RunID(id.text.uppercased()), of: caller(request))
+                try await operations.runs.run(id.normalized, of: caller(request))
             } else { try await lastSuccess(before: run) }
         guard let other else { return RunDiffView { $0.run = run.id } }
         guard other.name == run.name else {
             throw Problems.routes.runsOfTwoJobs(run.name.name, other.name.name)
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
-        async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
+        async let theirs = master.logs.tail(of: other, bytes: Self.otherLogBytes)
         var view = try await operations.jobs.definitionChanges(
             from: other,
             to: run,
@@ -65,7 +64,7 @@ struct RunDiffRoutes: RouteGroup {
         view.hasAllLines =
             !run.state.isOpen && ours.isWhole && theirs.isWhole && indexes.count <= Self.lineLimit
         async let ourStart = lines(before: ours, of: run, bytes: Self.logBytes)
-        async let theirStart = lines(before: theirs, of: other, bytes: 4 * Self.logBytes)
+        async let theirStart = lines(before: theirs, of: other, bytes: Self.otherLogBytes)
         guard let ourStart = await ourStart, let theirStart = await theirStart else { return view }
         let candidates = (ourStart + indexes.map { ours.lines[$0] }).filter {
             $0.line.stream != .note
@@ -117,10 +116,7 @@ struct RunDiffRoutes: RouteGroup {
     /// The last earlier run that really ran and succeeded, from the same shard if possible.
     private func lastSuccess(before run: RunRecord) async throws -> RunRecord? {
         guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
-        var filter = RunFilter()
-        filter.job = run.key.job
-        filter.states = [.succeeded]
-        filter.before = run.id
+        var filter = RunFilter.matching(job: run.key.job, states: [.succeeded], before: run.id)
         var other: RunRecord?
         for limit in [20, 1_000, 1_000] {
             filter.limit = limit

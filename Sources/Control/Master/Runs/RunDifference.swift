@@ -71,7 +71,7 @@ enum RunDifference {
         }
         var rest = line[...]
         while let first = rest.first {
-            let word = rest.prefix { $0.isDigit || $0.isLetter }
+            let word = rest.prefix(while: \.isLetterOrDigit)
             rest = rest.dropFirst(max(1, word.count))
             if word.isEmpty {
                 if first > 0x20 { normalized.append(first) }
@@ -91,13 +91,12 @@ enum RunDifference {
         guard word.contains(where: \.isDigit) else {
             return word.count <= 3 && dateWords.contains(Array(word))
         }
-        return word.count == 26 || word.allSatisfy { $0 | 0x20 <= UInt8(ascii: "f") }
+        return word.count == RunID.textLength || word.allSatisfy { $0 | 0x20 <= UInt8(ascii: "f") }
     }
 }
 
 extension UInt8 {
     fileprivate var isDigit: Bool { self >= 0x30 && self <= 0x39 }
-    fileprivate var isLetter: Bool { self | 0x20 >= 0x61 && self | 0x20 <= 0x7A }
 }
 
 extension RunDiffView.Change {

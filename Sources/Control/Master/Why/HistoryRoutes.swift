@@ -41,7 +41,7 @@ struct HistoryRoutes: RouteGroup {
         facts.skips = try await skips(of: record.uid, through: start.time, limit: limit, &facts)
         if job.spec.isFollower {
             let root = first.record.uid
-            facts.common.mayReadFirstJob = why.mayRead(first.record, as: caller(request))
+            facts.common.mayReadFirstJob = caller(request).filter.admits(first.record.key.name)
             facts.chainSkips = try await skips(of: root, through: start.time, limit: limit, &facts)
         }
         try await addSteps(of: record.uid, through: start.time, limit: limit, to: &facts)
@@ -126,8 +126,7 @@ struct HistoryRoutes: RouteGroup {
         limit: Int,
         to facts: inout HistoryFacts
     ) async throws {
-        var filter = RunFilter()
-        (filter.job, filter.through, filter.limit) = (job, end, max(limit, 50) + 2)
+        var filter = RunFilter.matching(job: job, through: end, limit: max(limit, 50) + 2)
         filter.isByScheduledTime = true
         var count = 0
         for read in 1...Self.readLimit {
@@ -161,8 +160,8 @@ struct HistoryRoutes: RouteGroup {
         _ sample: [RunRecord],
         of key: RunKey
     ) async throws -> [RunRecord] {
-        var filter = RunFilter()
-        (filter.job, filter.from, filter.through) = (key.job, key.scheduledTime, key.scheduledTime)
+        let time = key.scheduledTime
+        var filter = RunFilter.matching(job: key.job, from: time, through: time)
         filter.isForDisplay = true
         let step = try await master.store.steps(of: [key])[0]
         guard let step, step.shards.count > 0 else {
@@ -171,8 +170,7 @@ struct HistoryRoutes: RouteGroup {
         }
         filter.states = [.open]
         var more = step.isFinished ? [] : try await master.runs(filter)
-        let failed = try await master.store.failedPart(of: step, key)
-        if let failed { more.append(failed) }
+        if let failed = try await master.store.failedPart(of: step, key) { more.append(failed) }
         var seen: Set<RunID> = []
         return (more + sample).filter { seen.insert($0.id).inserted }
     }

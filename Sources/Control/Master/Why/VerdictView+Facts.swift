@@ -19,11 +19,7 @@ extension VerdictView {
         codedLines = report.entries
         fixes = report.remedies.map(\.text)
         remedies = report.remedies
-        runs = facts.runs.map { run in
-            let isLost =
-                run.state == .lost || run.state.isOpen && !facts.liveSessions.contains(run.session)
-            return RunView(run, isLost: isLost)
-        }
+        runs = facts.runs.map { RunView($0, liveSessions: facts.liveSessions) }
         skip = facts.skip.map(Skip.init)
         era.schedule = facts.effective.schedule
         era.timeZone = facts.effective.zone

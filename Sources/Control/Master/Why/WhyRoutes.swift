@@ -71,7 +71,7 @@ struct WhyRoutes: RouteGroup {
         if job.spec.isFollower {
             let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
             facts.chainRoot = (first.record.key.name, isExpected)
-            facts.mayReadFirstJob = mayRead(first.record, as: caller(request))
+            facts.mayReadFirstJob = caller(request).filter.admits(first.record.key.name)
             if facts.runs.isEmpty {
                 facts.chainSkip = try await skip(of: root, at: facts.at, isNeeded: false)?.reason
             }
@@ -128,8 +128,7 @@ struct WhyRoutes: RouteGroup {
         var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
         if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil {
-            var last = RunFilter.matching(job: job, limit: 1)
-            last.before = .bound(after: now)
+            let last = RunFilter.matching(job: job, before: .bound(after: now), limit: 1)
             let keys = try await master.runs(last).map(\.key) + waiting.map(\.key)
             let withdrawnAt = newest.withdrawnAt ?? .startOfTime
             requested = keys.map(\.scheduledTime).filter { $0 > withdrawnAt }.max()
@@ -208,14 +207,12 @@ struct WhyRoutes: RouteGroup {
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
         facts.step = try await master.store.steps(of: [key])[0]
         guard let name = facts.job.spec.flow.pool else { return }
-        let query = ClaimQuery(pools: [
-            ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
-        ])
-        let pool = try await master.store.dryRunClaims(query).pools.values
+        let poolKey = ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
+        let pool = try await master.store.dryRunClaims(ClaimQuery(pools: [poolKey])).pools.values
             .first
         facts.pool = pool.map { Reasons.why.poolUse(name, $0.used, $0.limit) }
         guard let pool, pool.used > 0, !facts.waiting.isEmpty, caller.app == nil else { return }
-        facts.poolHolders = try await master.store.runs(inPool: query.pools[0])
+        facts.poolHolders = try await master.store.runs(inPool: poolKey)
     }
 
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws {
@@ -326,18 +323,11 @@ struct WhyRoutes: RouteGroup {
         return (next.filter { $0.covers(time) }, isComplete)
     }
 
-    func mayRead(_ job: ObjectRecord, as caller: Caller) -> Bool {
-        caller.filter.admits(job.key.name)
-    }
-
     private func runs(
         _ job: UID,
         in range: ClosedRange<Instant>
     ) async throws -> [RunRecord] {
-        var filter = RunFilter()
-        filter.job = job
-        filter.from = range.lowerBound
-        filter.through = range.upperBound
+        var filter = RunFilter.matching(job: job, from: range.lowerBound, through: range.upperBound)
         filter.isForDisplay = true
         return try await master.store.runs(filter)
     }
@@ -348,9 +338,7 @@ struct WhyRoutes: RouteGroup {
         than time: Instant,
         _ kept: Int
     ) async throws -> Int? {
-        var filter = RunFilter()
-        filter.job = job
-        filter.from = time + .milliseconds(1)
+        var filter = RunFilter.matching(job: job, from: time + .milliseconds(1))
         filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
