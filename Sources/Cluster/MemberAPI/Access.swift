@@ -1,7 +1,4 @@
 // Callers' identities and the access levels that routes require.
-//
-// A worker is an application process that takes runs from a node. Its app is the name that all
-// workers of that application share.
 
 package import Manifests
 internal import Operations

@@ -1,5 +1,3 @@
-// Identifies callers by their bearer token.
-
 internal import API
 internal import Synchronization
 internal import Platform

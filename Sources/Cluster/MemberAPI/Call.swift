@@ -1,12 +1,10 @@
-// The request context that is passed to a route's handler.
-
 internal import API
 internal import Documents
 package import HTTPService
 internal import Manifests
 package import Vocabulary
 
-/// A routed request, validated against its route's declaration.
+/// A routed request as its handler gets it, validated against its route's declaration.
 package struct Call: Sendable {
     package let request: HTTPRequest
     package let principal: Principal

@@ -1,9 +1,7 @@
-// Conditional HTTP requests, as in RFC 9110, section 13.
-
 package import HTTPService
 package import Vocabulary
 
-/// The preconditions in a request's `If-Match` and `If-None-Match` headers.
+/// The preconditions in a request's `If-Match` and `If-None-Match` headers (RFC 9110, 13).
 ///
 /// Versions are exact, so a tag that a proxy has marked as weak matches as well.
 package struct Conditions: Equatable, Sendable {

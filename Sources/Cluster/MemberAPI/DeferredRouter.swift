@@ -1,10 +1,8 @@
-// Lets a server listen before its router is made.
-
 package import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// Returns 503 until it is opened with a router.
+/// Lets a server listen before its router is made, and returns 503 until then.
 ///
 /// Gossip needs the bound port to advertise it, and the router needs gossip.
 package final class DeferredRouter: Sendable {

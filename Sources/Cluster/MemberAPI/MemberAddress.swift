@@ -1,9 +1,7 @@
-// The HTTP address that a member advertises.
-
 package import Membership
 internal import Platform
 
-/// A member's address as others dial it.
+/// The HTTP address that a member advertises for others to dial.
 package enum MemberAddress {
     /// The address at which other members reach this member's HTTP server.
     ///

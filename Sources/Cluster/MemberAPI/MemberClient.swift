@@ -1,5 +1,3 @@
-// How one member calls another.
-
 internal import Documents
 package import Gossip
 package import HTTPClient

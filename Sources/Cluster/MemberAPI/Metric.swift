@@ -1,6 +1,4 @@
-// The definitions of all metrics that members export.
-
-/// A family of samples for Prometheus.
+/// A family of samples that members export for Prometheus.
 package enum Metric: String, CaseIterable, Sendable {
     case buildInfo = "rota_build_info"
     case revision = "rota_replica_revision"

@@ -1,6 +1,4 @@
-// Prometheus text, without a library: a few lines of a stable format.
-
-/// Collects samples in the text exposition format 0.0.4.
+/// Collects samples in Prometheus's text exposition format 0.0.4.
 ///
 /// - SeeAlso: <https://prometheus.io/docs/instrumenting/exposition_formats/>
 package struct MetricsPage: Sendable {

@@ -1,8 +1,6 @@
-// Matching a path against a route's pattern.
-
 internal import Vocabulary
 
-/// A pattern such as `/v1/jobs/{name}:pause`.
+/// A route's pattern, such as `/v1/jobs/{name}:pause`, or a path to match against one.
 package struct PathPattern: Sendable {
     /// The one capture that is not a Rota name, and so may contain colons and percent signs.
     private static let freeText = "{key}"

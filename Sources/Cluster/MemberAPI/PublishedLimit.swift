@@ -1,5 +1,3 @@
-// Every limit that people and programs can run into, as one list.
-
 internal import API
 internal import CronEval
 internal import Documents

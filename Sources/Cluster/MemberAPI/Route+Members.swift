@@ -5,7 +5,6 @@ internal import HTTPService
 internal import Vocabulary
 
 extension Route {
-    /// `GET /healthz`.
     package static var health: Self {
         Self(Endpoints.health, .open) { _ in .other(.text("ok\n")) }.counted(as: .none)
     }
@@ -20,7 +19,6 @@ extension Route {
         .counted(as: .probe)
     }
 
-    /// `GET /metrics`.
     package static func metrics(
         _ text: @escaping @Sendable (Call, MetricsQuery) async throws -> String
     ) -> Self {

@@ -1,5 +1,3 @@
-// Route table entries, and the validation of requests against them.
-
 package import API
 internal import Documents
 internal import Fields
@@ -7,7 +5,7 @@ package import HTTPService
 internal import Manifests
 internal import Vocabulary
 
-/// One entry of the route table.
+/// One entry of the route table, against which requests are validated.
 package struct Route: Sendable {
     package typealias Handler = @Sendable (Call) async throws -> HTTPResponse
 

@@ -1,5 +1,3 @@
-// Authorises requests and dispatches each to its handler.
-
 internal import API
 package import HTTPClient
 internal import LockLease
@@ -8,7 +6,7 @@ package import HTTPService
 package import Operations
 internal import Vocabulary
 
-/// Dispatches requests through a table of routes; no route checks access itself.
+/// Authorises requests and dispatches them through a table; no route checks access itself.
 ///
 /// A response lasts no longer than the rights of its caller: see ``OpenResponse``.
 package struct Router: Sendable {

@@ -1,10 +1,8 @@
-// Time-limited store queries for metrics scrapes.
-
 package import LockLease
 internal import Synchronization
 internal import Vocabulary
 
-/// Queries the store on behalf of scrapes, with a timeout.
+/// Queries the store on behalf of scrapes of the metrics, with a timeout.
 ///
 /// Store calls cannot be cancelled, so a query continues after its timeout. Later scrapes wait for
 /// the same query, so calls do not pile up on a hung store.

@@ -1,5 +1,3 @@
-// Which of a member's tags a caller sees.
-
 package import Gossip
 package import Operations
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// A running master, which edits the job list and issues kills, while nodes keep running without it.
-
 internal import JobIndex
 internal import Compat
 internal import Messages
@@ -16,6 +14,8 @@ internal import StoreOpening
 internal import Vocabulary
 
 /// A running `rota-master` process: its API server, gossip and background loops.
+///
+/// It edits the job list and issues kills; nodes keep running without it.
 package struct Master: Sendable {
     /// The timeout of a long poll of the store.
     private static let pollTimeout = Duration.seconds(1)

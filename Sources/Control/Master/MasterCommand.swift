@@ -1,5 +1,3 @@
-// The command line of `rota-master`.
-
 internal import API
 internal import MemberAPI
 internal import Operations

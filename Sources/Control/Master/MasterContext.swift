@@ -1,5 +1,3 @@
-// The components of a running master, and small queries that several routes share.
-
 internal import JobIndex
 internal import Compat
 internal import SignIn

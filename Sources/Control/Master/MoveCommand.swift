@@ -1,5 +1,3 @@
-// `rota-master store move`: from SQLite to a store that several hosts can share.
-
 internal import CommandTable
 internal import Documents
 internal import HostSetup
@@ -10,7 +8,7 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Moves a stopped cluster to another store, and points this host's members there.
+/// Moves a stopped cluster from SQLite to a shared store, and points this host's members there.
 enum MoveCommand {
     static let command = Command(
         "store move",

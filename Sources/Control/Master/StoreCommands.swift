@@ -1,5 +1,3 @@
-// `rota-master store …`: commands that administer the store directly.
-
 internal import CommandTable
 internal import HostSetup
 internal import LockLease
@@ -9,7 +7,7 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Commands that work on the store directly, so that they need no running master.
+/// `rota-master store …`, which works on the store directly, and so needs no running master.
 enum StoreCommands {
     static let all: [Command] = [
         Command(

@@ -1,5 +1,3 @@
-// `rota-master token …`: creates, lists and revokes tokens.
-
 internal import HostSetup
 internal import Platform
 internal import CommandTable
@@ -11,7 +9,7 @@ internal import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Commands that write tokens into the store itself, so that they need no running master.
+/// `rota-master token …`, which works on the store directly, and so needs no running master.
 enum TokenCommands {
     /// The shortest prefix of an id that is accepted for a token.
     private static let minimumIDLength = 6

@@ -1,5 +1,3 @@
-// `rota-master user link`: prints a sign-in link for a user who is locked out.
-
 internal import CommandTable
 internal import HostSetup
 internal import LockLease
@@ -10,7 +8,9 @@ internal import SignIn
 internal import StoreOpening
 internal import Vocabulary
 
-/// Writes a sign-in link directly into the store, since access to the store implies trust.
+/// `rota-master user link`, which prints a sign-in link for a user who is locked out.
+///
+/// It writes directly into the store, since access to the store implies trust.
 enum UserCommand {
     static let link = Command(
         "user link",

@@ -87,8 +87,7 @@ package struct MemberDoctor: Sendable {
 
     /// Periodically logs the keys of the ledger entries that this member cannot decode.
     ///
-    /// The ledger is the store's key-value data outside the job list. Keys go only to the log,
-    /// since they contain user names and the secrets of ping URLs.
+    /// Keys go only to the log, since they contain user names and the secrets of ping URLs.
     private func logUnreadableEntries() async {
         var logged: [String] = []
         await monitor.loop(.ledgerCheck, every: settings.timings.selfCheck) {

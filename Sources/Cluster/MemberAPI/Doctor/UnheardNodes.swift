@@ -1,6 +1,4 @@
 // Nodes that hold a session in the store but are unreachable by gossip.
-//
-// A session is a node's lease in the shared database, which it renews to show that it is alive.
 
 package import Gossip
 package import LockLease

@@ -1,5 +1,3 @@
-// The cluster time with which edits are stamped, regardless of this master's own clock.
-
 package import Membership
 internal import Platform
 internal import Operations

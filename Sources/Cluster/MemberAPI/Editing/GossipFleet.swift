@@ -1,5 +1,3 @@
-// Lets the code that handles user requests list the cluster's members and notify them by gossip.
-
 internal import Gossip
 internal import JobList
 internal import Membership
@@ -7,7 +5,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// Notifies nodes by gossip of changes committed to the store.
+/// Lists the members for `Operations`, and notifies them by gossip of what it has committed.
 struct GossipFleet: Fleet {
     let gossip: GossipDriver
     let keys: GossipKeys
@@ -38,7 +36,7 @@ struct GossipFleet: Fleet {
     /// Tells all nodes that the store has a new outgoing message to deliver.
     func announceMessage() async { await gossip.announce(.notifier) }
 
-    /// Tells all nodes that some timers (one-off starts) of a job are due soon.
+    /// Tells all nodes that some timers of a job are due soon.
     func announce(_ hint: TimerHint) async { await gossip.announce(.timers(hint)) }
     /// Tells all nodes that the store has new requests to start jobs.
     func announceStarts() async { await gossip.announce(.pendingStarts) }

@@ -1,6 +1,4 @@
-// Locates the members of a stored JSON body without decoding them.
-
-/// The byte ranges of a JSON object's members.
+/// The byte ranges of a stored JSON object's members, found without decoding them.
 ///
 /// A reconnecting watcher may be sent a hundred thousand bodies, and re-encoding them takes fifty
 /// times as long as copying. This type checks that the bytes are in the JSON writer's own format,

@@ -1,5 +1,3 @@
-// The JSON encoding of one change in the feed.
-
 internal import Documents
 internal import Manifests
 internal import Vocabulary

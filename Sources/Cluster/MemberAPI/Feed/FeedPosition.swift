@@ -1,15 +1,12 @@
-// The point from which a client of the event stream resumes, for job changes and run events.
-//
-// Both are numbered `epoch.sequence`, where the epoch grows each time the store is restored.
-
 internal import LockLease
 internal import Vocabulary
 
-/// A combined position in the job list's feed and the feed of run events.
+/// The point in the job list's feed and the feed of run events from which a client resumes.
 ///
 /// `1.4172~1.88231` means after revision 1.4172 of the job list, and after commit 88231 in the
 /// first epoch of run events. A third number counts the delivered events of a partly delivered
-/// commit. Without runs it is just the revision, as listings return it.
+/// commit. Without runs it is just the revision, as listings return it. An epoch grows each
+/// time the store is restored.
 struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
     var list: Revision
     var runs: EventPosition?

@@ -1,10 +1,8 @@
-// The topics to which a client of `/v1/events` can subscribe.
-
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The topics that a client has named.
+/// The topics that a client of `/v1/events` has named.
 struct FeedTopics: Equatable, Sendable {
     /// The kinds of objects whose changes are requested.
     var kinds: Set<ObjectKind> = []

@@ -1,8 +1,6 @@
-// A channel with many producers, one consumer and backpressure.
-
 internal import Synchronization
 
-/// A one-item channel: a producer waits until the previous item has been received.
+/// A one-item channel with one consumer: producers wait until the previous item has been received.
 final class Mailbox<Item: Sendable>: Sendable {
     private struct State {
         var item: Item?

@@ -1,10 +1,8 @@
-// Derives node events from the current membership, which has no history to replay.
-
 internal import API
 internal import Gossip
 internal import Vocabulary
 
-/// Reports every node once, then each node whose state changes; uses no clock.
+/// Reports every node once, then each node whose state changes; membership has no history.
 struct NodeChanges {
     private let filter: TagFilter
     private var reported: [NodeName: MemberNewsView] = [:]

@@ -1,10 +1,8 @@
-// Shares one reader of the store's run events among all watchers at this member.
-
 internal import LockLease
 internal import Vocabulary
 internal import Platform
 
-/// Polls the store for run events while any watcher is waiting, and caches the newest.
+/// Polls the store once for all waiting watchers of run events, and caches the newest.
 ///
 /// A watcher that is further behind than the cache is served directly from the store.
 actor RunEventFeed {

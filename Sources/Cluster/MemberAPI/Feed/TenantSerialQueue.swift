@@ -1,6 +1,4 @@
-// Keeps the feeds of one tenant from taking all of a member's processors.
-
-/// Lets one piece of work of each tenant run at a time, in the order of arrival.
+/// Runs each tenant's work one piece at a time, in order, so that none takes all processors.
 actor TenantSerialQueue {
     /// The queued work of each tenant; a tenant has an entry only while its work is running.
     private var waiting: [String?: [CheckedContinuation<Void, Never>]] = [:]

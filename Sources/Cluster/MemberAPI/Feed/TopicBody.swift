@@ -1,5 +1,3 @@
-// Streams changes to the job list, runs and nodes over one connection.
-
 internal import API
 internal import HTTPService
 internal import JobList
@@ -7,7 +5,7 @@ internal import LockLease
 internal import Synchronization
 internal import Vocabulary
 
-/// A long-lived response body that streams several topics.
+/// A long-lived response body that streams changes to the job list, runs and nodes.
 ///
 /// Events are as in ``FeedBody``, with more kinds. `run` carries the object that `/v1/runs`
 /// returns, once when claimed and once when ended. `skip` reports skips. `node` reports every node

@@ -1,5 +1,3 @@
-// `GET /v1/events?topics=…`: one connection for all that a client follows, on every member alike.
-
 internal import API
 package import Gossip
 internal import HTTPService

@@ -1,9 +1,7 @@
-// Reads the log of one run for a backup, from whichever node has it.
-
 package import LogSink
 package import Vocabulary
 
-/// A log that has been found, and how much of it is still to be read.
+/// Reads the log of one run for a backup, from whichever node has it.
 package struct LogBackup: Sendable {
     /// The page size, kept small because empty lines grow about fiftyfold on the wire.
     private static let pageBytes = 32_768

@@ -1,5 +1,3 @@
-// Infers from the end of a lost run's log whether its work has stopped.
-
 internal import LogSink
 internal import Vocabulary
 

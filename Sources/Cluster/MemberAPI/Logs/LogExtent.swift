@@ -1,5 +1,3 @@
-// Maps the bytes of a GET response to offsets in the log.
-
 internal import LogSink
 
 /// A log as a sequence of bytes: its head, and its tail if the limit has dropped the middle.

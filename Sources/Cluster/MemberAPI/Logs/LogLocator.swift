@@ -1,5 +1,3 @@
-// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
-
 internal import Gossip
 internal import LockLease
 internal import LogSink
@@ -7,7 +5,7 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Looks for logs in the shared log store and among the nodes.
+/// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
 struct LogLocator {
     /// A log with a minimal first page.
     typealias Found = (log: RemoteLog, page: LogPage)

@@ -1,5 +1,3 @@
-// Lets a member proxy the logs of all others, so that clients need not reach them.
-
 internal import API
 package import Gossip
 package import LockLease
@@ -9,7 +7,7 @@ internal import Operations
 package import Vocabulary
 internal import Platform
 
-/// Reads any run's log from this member, whether it is a master or a node.
+/// Reads any run's log through this master or node, so that clients need not reach the others.
 package struct LogProxy: Sendable {
     /// How often ``output(of:limit:)`` looks again for a closed log, with growing pauses.
     private static let outputRetries = 10

@@ -1,12 +1,10 @@
-// Hands the logs of a backup to the nodes at which members will look for them.
-
 internal import Documents
 internal import Gossip
 internal import HTTPClient
 package import LogSink
 internal import Vocabulary
 
-/// Restores each log to up to two nodes: the first ones that ``LogLocator`` queries.
+/// Restores each log of a backup to up to two nodes: the first ones that ``LogLocator`` queries.
 package struct LogRestore: Sendable {
     /// The path at which a node accepts restored logs.
     package static let path = "/v1/member/restored-logs"

@@ -1,5 +1,3 @@
-// Logs of runs: whole, in part, as they grow, and searched.
-
 internal import API
 internal import HTTPService
 internal import LogSink

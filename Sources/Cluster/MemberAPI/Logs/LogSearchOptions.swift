@@ -1,5 +1,3 @@
-// The parameters of a log search.
-
 internal import API
 internal import Vocabulary
 package import LogSink

@@ -1,10 +1,8 @@
-// A time limit for reads of the shared log store.
-
 internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Runs `read`, and stops waiting for it after `timeout` or when the caller is cancelled.
+/// Runs a `read` of the shared log store, and stops waiting after `timeout` or on cancellation.
 ///
 /// A query blocks its reader's thread and cannot be cancelled, so a task group would wait for it.
 func withLogStoreTimeout<Answer: Sendable>(

@@ -1,5 +1,3 @@
-// The log of a run on its node, on a node that has a copy, or in the shared log store.
-
 internal import API
 internal import Documents
 internal import Fields
@@ -8,7 +6,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Reads a log page by page from a node, so that a browser or CLI never needs to reach that node.
+/// Reads a log page by page from its node, a node with a copy, or the shared log store.
 ///
 /// Pages are fetched on demand: a slow reader costs no memory here, and a dropped connection to the
 /// node resumes at the same offset.

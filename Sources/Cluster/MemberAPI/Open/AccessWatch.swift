@@ -1,5 +1,3 @@
-// Rechecks the credentials of all open responses of one member.
-
 internal import Synchronization
 internal import Platform
 

@@ -1,12 +1,11 @@
-// A streamed body that ends when its reader may no longer read it.
-
 internal import HTTPService
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Reauthenticates the reader before the first chunk, then before chunks at most once a second.
+/// A streamed body that ends when its reader may no longer read it.
 ///
+/// It reauthenticates the reader before the first chunk, then before chunks at most once a second.
 /// A poll's only chunk therefore never goes to a token that is known to be revoked. While the
 /// stream is idle, ``AccessWatch`` ends it instead.
 final class GuardedStream: HTTPBodyStream {

@@ -1,5 +1,3 @@
-// Tracks one response while it is being computed or sent.
-
 internal import HTTPService
 internal import Operations
 internal import Platform

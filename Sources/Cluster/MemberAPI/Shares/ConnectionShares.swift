@@ -1,5 +1,3 @@
-// Per-tenant and per-caller limits on a member's connections.
-
 internal import HTTPService
 internal import Synchronization
 internal import Vocabulary

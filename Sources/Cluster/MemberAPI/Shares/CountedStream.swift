@@ -1,8 +1,6 @@
-// A streamed response that counts against its reader's connection limit while it is open.
-
 internal import HTTPService
 
-/// Forwards a stream, and releases its slot however it ends.
+/// Forwards a stream, and releases its reader's connection slot however it ends.
 final class CountedStream: HTTPBodyStream {
     private let stream: any HTTPBodyStream
     private let slot: ConnectionShares.Slot

@@ -1,5 +1,3 @@
-// The connection slot of a request that is handled outside the route table.
-
 internal import Synchronization
 internal import Vocabulary
 

@@ -1,5 +1,3 @@
-// Identifies whose connection limit a request counts against.
-
 internal import HTTPService
 package import Vocabulary
 

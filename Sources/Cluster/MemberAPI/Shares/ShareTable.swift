@@ -1,5 +1,3 @@
-// Connection slots that tenants and their callers acquire and release.
-
 internal import Vocabulary
 
 /// Divides a fixed number of slots by `FairShare.connections`.

@@ -1,12 +1,10 @@
-// How a member asks a master for a certificate.
-
 internal import Documents
 internal import Gossip
 internal import HTTPClient
 internal import Membership
 package import Vocabulary
 
-/// The requested contents of a certificate; the private key never leaves the member.
+/// A member's request to a master for a certificate; the private key never leaves the member.
 package struct CertificateRequest: Sendable {
     /// The path at which masters accept certificate requests.
     package static let path = "/v1/member/certificates"

@@ -1,7 +1,6 @@
 // The routes that receive webhook requests and list them.
 //
-// A delivery is one incoming webhook request. An accepted one is stored as a timer, which is a
-// one-off start of the job with its own payload.
+// A delivery is one incoming webhook request. An accepted one is stored as a timer.
 
 internal import API
 package import HTTPService

@@ -1,5 +1,3 @@
-// The routes of timers and webhooks, which masters and nodes both serve.
-
 internal import API
 internal import HTTPService
 internal import LockLease
@@ -11,9 +9,7 @@ internal import Platform
 internal import Sealing
 package import Vocabulary
 
-/// The routes under `/v1/jobs/{name}/timers`, and `/hooks`.
-///
-/// A timer is a one-off start of a job, with its own key, time and payload. A webhook sets one.
+/// The routes under `/v1/jobs/{name}/timers`, and `/hooks`, which masters and nodes both serve.
 package struct TimerRoutes: Sendable {
     /// The approximate size of a stored timer without its data, which bounds a filtered listing.
     private static let recordBytes = 200

@@ -1,4 +1,4 @@
-// Converts a stored timer, a one-off start of a job, to its API form.
+// Converts a stored timer to its API form.
 
 internal import API
 internal import Documents

@@ -1,5 +1,3 @@
-// The routes behind `rota apply`, and behind the commands that edit several objects.
-
 internal import API
 internal import JobList
 internal import Manifests

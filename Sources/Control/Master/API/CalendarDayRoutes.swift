@@ -1,5 +1,3 @@
-// Routes that preview a calendar's days before it is saved, from a spec, a file or a URL.
-
 internal import API
 internal import CronEval
 internal import HTTPClient
@@ -8,7 +6,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/calendars:preview` and `/v1/calendars:read`; neither changes anything.
+/// `POST /v1/calendars:preview` and `:read`, which show the days of a calendar without saving it.
 struct CalendarDayRoutes: RouteGroup {
     /// The address rule that keeps a tenant's editor from reaching the master's own network.
     private static let privateNetworksRule = """

@@ -1,5 +1,3 @@
-// Calendars: list, show, put, patch, remove.
-
 internal import API
 internal import JobList
 internal import HTTPService

@@ -1,5 +1,3 @@
-// Routes for the whole cluster: its health, and the problems that need attention.
-
 internal import API
 internal import JobIndex
 internal import JobList

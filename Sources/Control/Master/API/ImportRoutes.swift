@@ -1,5 +1,3 @@
-// Routes that convert other formats, for clients that cannot parse them.
-
 internal import API
 internal import JobList
 internal import Crontab
@@ -9,7 +7,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/import:crontab` and `/v1/manifests:convert`.
+/// `POST /v1/import:crontab` and `/v1/manifests:convert`, for clients that cannot parse these.
 struct ImportRoutes: RouteGroup {
     let master: MasterContext
 

@@ -1,5 +1,3 @@
-// Counts of the current problems, for metrics.
-
 internal import API
 internal import LockLease
 internal import MemberAPI
@@ -7,7 +5,7 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The number of ``CurrentIncidents`` entries by tenant and kind, and the state of the timers.
+/// Metrics of ``CurrentIncidents`` entries by tenant and kind, and of the state of the timers.
 struct IncidentCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
     private var timers: TimerSummary

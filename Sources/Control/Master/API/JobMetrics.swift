@@ -1,12 +1,10 @@
-// The metrics of each scheduled job.
-
 internal import JobIndex
 internal import LockLease
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// When scheduled jobs last succeeded and are next due, and how their last runs ended.
+/// Metrics of when scheduled jobs last succeeded and are next due, and how their last runs ended.
 ///
 /// The facts come from the master's index, so a scrape does not query the store for each job.
 struct JobMetrics: Sendable {

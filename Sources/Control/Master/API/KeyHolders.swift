@@ -1,12 +1,10 @@
-// Asks each member directly, on demand, which keys it holds.
-
 internal import Gossip
 internal import HTTPClient
 internal import MemberAPI
 internal import Membership
 internal import Vocabulary
 
-/// The cluster encryption keys that each live member reports having.
+/// The cluster encryption keys that each live member reports having when it is asked directly.
 struct KeyHolders: Sendable {
     private static let timeout = Duration.seconds(3)
 

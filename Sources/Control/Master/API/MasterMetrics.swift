@@ -1,5 +1,3 @@
-// The master's Prometheus metrics.
-
 internal import API
 internal import HTTPService
 internal import JobIndex
@@ -10,7 +8,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The master's metrics in the text format 0.0.4.
+/// The master's Prometheus metrics in the text format 0.0.4.
 enum MasterMetrics {
     /// Renders the metrics, limited to the tenant of `call` unless the caller has a cluster role.
     ///

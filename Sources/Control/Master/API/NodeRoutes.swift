@@ -1,5 +1,3 @@
-// Routes that list, drain and remove nodes, and that hold all of them.
-
 internal import Membership
 internal import API
 internal import Gossip

@@ -1,11 +1,9 @@
-// A response that is saved for retries of its request.
-
 internal import Documents
 internal import HTTPService
 internal import Sealing
 internal import Vocabulary
 
-/// Encodes and decodes a successful response, encrypted because it may hold a new token.
+/// Saves a successful response for retries, encrypted because it may hold a new token.
 enum SavedResponse {
     private static let bodyLimit = 256 << 10
 

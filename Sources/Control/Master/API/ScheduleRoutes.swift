@@ -1,5 +1,3 @@
-// Previews a schedule without a job: what the expression means and when it would fire.
-
 internal import API
 internal import CronEval
 internal import JobList
@@ -8,7 +6,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/schedules:preview`, which uses the same code as the scheduler.
+/// `POST /v1/schedules:preview`, which explains a schedule by the same code as the scheduler uses.
 struct ScheduleRoutes: RouteGroup {
     let master: MasterContext
 

@@ -1,5 +1,3 @@
-// Run statistics, by day and by job.
-
 internal import API
 internal import LockLease
 internal import MemberAPI

@@ -1,5 +1,3 @@
-// Routes with which operators list and drain workers, and pause apps.
-
 internal import API
 internal import Documents
 internal import Fields
@@ -11,9 +9,6 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/workers`, `/v1/declarations` and `/v1/apps`.
-///
-/// An app is a program that runs jobs in its own processes, called workers. A declaration is the
-/// list of jobs that a worker's code defines.
 struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 

@@ -1,5 +1,3 @@
-// The route for problems that need attention, with enough detail to spare further requests.
-
 internal import Messages
 internal import API
 internal import LockLease
@@ -7,7 +5,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `GET /v1/attention`.
+/// `GET /v1/attention`: the current problems, with enough detail to spare further requests.
 struct AttentionRoutes: RouteGroup {
     /// The number of failures for which the last log line is fetched.
     private static let detailLimit = 100

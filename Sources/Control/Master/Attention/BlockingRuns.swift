@@ -1,5 +1,3 @@
-// Runs that keep their own job from starting again.
-
 internal import API
 internal import JobList
 internal import CronEval

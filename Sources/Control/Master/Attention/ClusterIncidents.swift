@@ -19,7 +19,7 @@ struct ClusterIncidents {
 
     /// Lists the problems of members, restores, alert delivery and the store.
     ///
-    /// If every live node has lost its session (its lease in the store), one entry about the store
+    /// If every live node has lost its session, one entry about the store
     /// replaces the problems that follow from that.
     func entries() async throws -> [CurrentIncidents.Entry] {
         var entries = await members()

@@ -1,5 +1,3 @@
-// The single list of current problems that a master serves.
-
 internal import API
 internal import Notifier
 internal import JobList
@@ -11,7 +9,7 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The stored incidents (ongoing problems), merged with what this master currently observes.
+/// The master's one list of problems: the stored incidents, merged with what it observes now.
 ///
 /// The notifier, the node that sends alerts, stores them, but the result is correct even while it
 /// lags or is gone. Incidents are matched by topic: their kind, subject and tenant. `rota status`,
@@ -98,7 +96,7 @@ struct CurrentIncidents {
         elsewhere = [:]
     }
 
-    /// An entry for each job that has a problem with its timers (one-off starts).
+    /// An entry for each job that has a problem with its timers.
     private static func timerIncidents(
         _ master: MasterContext,
         of tenant: String?

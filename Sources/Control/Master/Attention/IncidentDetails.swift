@@ -1,5 +1,3 @@
-// The details of a problem: when it began, who was notified, and what it blocks.
-
 internal import API
 internal import CronEval
 internal import JobList

@@ -1,5 +1,3 @@
-// Has alerts sent for the problems that only a master can find.
-
 internal import API
 internal import Gossip
 internal import MemberAPI

@@ -1,5 +1,3 @@
-// Where the next page of a backup begins.
-
 internal import Documents
 internal import Operations
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// Routes that restore the pages of a backup into a new cluster.
-
 internal import Sealing
 internal import Membership
 internal import Manifests

@@ -1,5 +1,3 @@
-// A page of a backup with runs and their logs.
-
 internal import API
 internal import Documents
 internal import LockLease
@@ -9,7 +7,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Collects runs and their logs until the page reaches its size limit or time limit.
+/// A page of a backup, which collects runs and their logs up to its size limit or time limit.
 struct RunPage {
     /// A log with its first page, or why there is none.
     private typealias OpenedLog = Result<(log: LogBackup, first: SavedLog), Problem>

@@ -1,11 +1,9 @@
-// The console's scripts and styles, embedded in the program.
-
 internal import CConsole
 internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// The files of the folder `console`.
+/// The scripts and styles of the folder `console`, embedded in the program.
 struct ConsoleFiles: Sendable {
     /// The script that the page starts.
     static let entry = "views/main.js"

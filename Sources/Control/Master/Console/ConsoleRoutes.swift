@@ -1,5 +1,3 @@
-// The console's page and its files.
-
 internal import HTTPService
 internal import MemberAPI
 internal import Operations

@@ -1,5 +1,3 @@
-// The manual's site, to which the console's views link.
-
 internal import HTTPService
 internal import MemberAPI
 internal import Platform

@@ -1,11 +1,9 @@
-// Routes that show, retry and kill chains of dependent jobs, show pool usage, and approve runs.
-
 internal import API
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The routes for chains (jobs linked by `after`), pools (shared run limits) and approvals.
+/// The routes that show, retry and kill chains, show the use of pools, and decide approvals.
 ///
 /// `graph` shows the linked jobs' states at one scheduled time, `tree` at the time of a given run,
 /// and `grid` at several recent times. A ``ChainActionView`` lists the jobs retried or killed.

@@ -1,5 +1,3 @@
-// Deletes what the store still has of ephemeral nodes that are gone.
-
 internal import API
 internal import Gossip
 internal import JobList
@@ -12,8 +10,7 @@ internal import Vocabulary
 
 /// Unregisters each ephemeral node that is absent in two checks in a row.
 ///
-/// An ephemeral node is one whose host is expected to disappear, as under an autoscaler. Lists and
-/// alerts do not wait for this cleanup, since they ignore such a node as soon as it is gone.
+/// Lists and alerts do not wait for this cleanup, since they ignore such a node once it is gone.
 struct EphemeralNodeCleanup {
     private static let nodesPerCheck = 100
     /// How long to keep the record that a node was forgotten; longer than gossip remembers it.
@@ -42,7 +39,7 @@ struct EphemeralNodeCleanup {
         }
     }
 
-    /// Unregisters nodes concurrently, since each may wait for its session (store lease) to expire.
+    /// Unregisters nodes concurrently, since each may wait for its session to expire.
     private func forget(_ records: [ObjectRecord]) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for record in records.prefix(Self.nodesPerCheck) {

@@ -1,5 +1,3 @@
-// The checks that compare members with one another.
-
 internal import API
 internal import Gossip
 internal import LockLease
@@ -7,7 +5,7 @@ internal import MemberAPI
 internal import Membership
 internal import Vocabulary
 
-/// Checks members using their state in gossip.
+/// Compares members with one another, using their state in gossip.
 enum FleetChecks {
     static let upgradeHint = Reasons.checks.update()
     /// The most members that are named for each of the values on which they differ.

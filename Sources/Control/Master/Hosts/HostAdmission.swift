@@ -1,5 +1,3 @@
-// Decides a host's request to join the cluster.
-
 internal import API
 internal import Certificates
 internal import ClusterAccess

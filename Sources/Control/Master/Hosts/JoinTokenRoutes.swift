@@ -1,5 +1,3 @@
-// Routes that create, list and revoke join tokens.
-
 internal import API
 internal import Certificates
 internal import ClusterAccess

@@ -1,5 +1,3 @@
-// Takes a member out of the cluster for good.
-
 internal import API
 internal import Gossip
 internal import LockLease
@@ -9,12 +7,9 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Closes a member's runs and unregisters it, with or without a rotation of the keys.
+/// Closes a member's runs and unregisters it for good, with or without a rotation of the keys.
 ///
 /// Every step is idempotent, so an interrupted removal is finished by repeating the request.
-///
-/// A member is a master or a node. A node holds its runs under a session, a lease that it renews in
-/// the store.
 struct MemberRemover: Sendable {
     /// Why a member is forgotten.
     enum Cause {

@@ -1,5 +1,3 @@
-// Routes for backfills, which run a job for past scheduled times.
-
 internal import API
 internal import JobList
 internal import LockLease

@@ -1,5 +1,3 @@
-// Routes that add, replace, patch and delete jobs.
-
 internal import API
 internal import MemberAPI
 internal import Operations

@@ -1,5 +1,3 @@
-// Where a page of a list begins.
-
 internal import API
 internal import MemberAPI
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// Routes that pause, resume and reopen the schedules of jobs.
-
 internal import API
 internal import Manifests
 internal import MemberAPI

@@ -1,5 +1,3 @@
-// Giving a job another name.
-
 internal import API
 internal import MemberAPI
 internal import Operations

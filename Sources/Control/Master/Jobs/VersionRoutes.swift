@@ -1,5 +1,3 @@
-// Routes for a job's version history.
-
 internal import API
 internal import MemberAPI
 internal import Operations

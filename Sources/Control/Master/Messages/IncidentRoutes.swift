@@ -1,5 +1,3 @@
-// Routes that list current incidents, and acknowledge or silence them.
-
 internal import API
 internal import Gossip
 internal import Manifests

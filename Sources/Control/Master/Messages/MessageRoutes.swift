@@ -1,5 +1,3 @@
-// Sending messages, and their log.
-
 internal import API
 internal import Documents
 internal import HTTPService

@@ -1,5 +1,3 @@
-// Routes for dry runs of message templates and of alert policies, which decide who is notified.
-
 internal import API
 internal import Notifier
 internal import Fields

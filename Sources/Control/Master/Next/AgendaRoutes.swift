@@ -1,5 +1,3 @@
-// The route that lists the starts in a time range.
-
 internal import API
 internal import JobIndex
 internal import JobList
@@ -10,7 +8,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/agenda`.
+/// `GET /v1/agenda`, which lists the starts in a time range.
 struct AgendaRoutes: RouteGroup {
     private static let dayLimit = 31
     /// The time limit for each step: refreshing the index, listing starts, and adding details.

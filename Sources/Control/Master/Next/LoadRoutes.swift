@@ -1,5 +1,3 @@
-// The route that counts starts per interval, to show when many jobs start at once.
-
 internal import API
 internal import JobIndex
 internal import JobList
@@ -8,7 +6,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/load`.
+/// `GET /v1/load`, which counts starts per interval, to show when many jobs start at once.
 struct LoadRoutes: RouteGroup {
     /// The time limit after which the response is marked incomplete.
     private static let timeout = Duration.seconds(2)

@@ -1,11 +1,9 @@
-// Routes that list, plan and end maintenance windows, which pause a set of jobs for a period.
-
 internal import API
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The routes under `/v1/windows`.
+/// The routes under `/v1/windows`, which list, plan and end maintenance windows.
 struct WindowRoutes: RouteGroup {
     let master: MasterContext
 

@@ -1,5 +1,3 @@
-// Schedules follow the machine's time zone data while a master runs.
-
 internal import CronEval
 internal import Vocabulary
 

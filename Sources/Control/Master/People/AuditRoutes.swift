@@ -1,5 +1,3 @@
-// The route that reads the audit log.
-
 internal import API
 internal import Documents
 internal import HTTPService

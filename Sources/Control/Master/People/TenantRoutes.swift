@@ -1,5 +1,3 @@
-// Tenants with their defaults, their quotas, and how much of these they use.
-
 internal import API
 internal import Manifests
 internal import MemberAPI

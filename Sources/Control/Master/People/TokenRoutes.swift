@@ -1,5 +1,3 @@
-// Routes with which admins manage tokens.
-
 internal import API
 internal import Fields
 internal import Sealing

@@ -1,5 +1,3 @@
-// Routes with which admins manage users.
-
 internal import API
 internal import SignIn
 internal import HTTPService

@@ -1,10 +1,8 @@
-// How long a job usually takes, and whether that has changed.
-
 internal import API
 internal import LockLease
 internal import Vocabulary
 
-/// The durations of a job's successful runs.
+/// The durations of a job's successful runs: what is usual, and whether that has changed.
 struct DurationHistory {
     /// One run, or the mean of one day.
     struct Sample {

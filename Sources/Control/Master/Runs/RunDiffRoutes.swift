@@ -1,5 +1,3 @@
-// The route that compares a run with the last successful one.
-
 internal import API
 internal import LockLease
 internal import LogSink
@@ -7,7 +5,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `GET /v1/runs/{id}/diff`.
+/// `GET /v1/runs/{id}/diff`, which compares a run with the last successful one.
 struct RunDiffRoutes: RouteGroup {
     /// The most log lines returned of those that the other run's log lacks.
     private static let lineLimit = 50

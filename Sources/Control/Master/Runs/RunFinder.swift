@@ -1,5 +1,3 @@
-// Finds the runs for a listing or a search.
-
 internal import API
 internal import JobIndex
 internal import LockLease

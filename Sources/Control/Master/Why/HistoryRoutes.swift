@@ -1,5 +1,3 @@
-// What became of each of a job's scheduled times.
-
 internal import API
 internal import Fields
 internal import LockLease
@@ -9,7 +7,7 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// `GET /v1/jobs/{name}/history`: gathers the facts for ``JobHistory``.
+/// `GET /v1/jobs/{name}/history`: gathers what became of each scheduled time, for ``JobHistory``.
 struct HistoryRoutes: RouteGroup {
     /// The most entries of a page.
     private static let pageLimit = 200

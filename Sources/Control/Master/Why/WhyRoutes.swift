@@ -1,5 +1,3 @@
-// Why a job did, did not, or will not start.
-
 internal import API
 internal import Notifier
 internal import Verdicts

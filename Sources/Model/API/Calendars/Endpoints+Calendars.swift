@@ -51,7 +51,6 @@ package struct CalendarsQuery: PayloadStruct {
     package static let table = FieldTable<Self>(.fields(of: \.page), .fields(of: \.watch))
 }
 
-/// One calendar.
 package struct CalendarView: PayloadStruct {
     /// The jobs that use the calendar.
     package struct Status: PayloadStruct {

@@ -293,12 +293,10 @@ package struct AttentionListView: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// The field `to` of a notification.
     static func recipient(_ path: Path<String>) -> Self {
         .defaulted("to", path, "The recipient, if not the channel's default.", as: "ada")
     }
 
-    /// The field `well_since` of an incident.
     static func healthySince(_ path: Path<Instant?>) -> Self {
         .optional(
             "well_since",

@@ -48,7 +48,6 @@ package struct JoinScope: PayloadStruct {
     ])
 }
 
-/// A request for a join token.
 package struct JoinTokenRequest: PayloadStruct {
     package var name = ""
     package var scope = JoinScope()
@@ -76,7 +75,6 @@ package struct JoinTokenRequest: PayloadStruct {
     ])
 }
 
-/// A join token.
 package struct JoinTokenView: PayloadStruct {
     package var name = ""
     package var scope = JoinScope()

@@ -82,7 +82,6 @@ package struct KeyView: PayloadStruct {
     )
 }
 
-/// The options for adding a key.
 package struct KeyRequest: PayloadStruct {
     package var excluded: [NodeName] = []
 
@@ -125,7 +124,6 @@ package struct ChangedKeyView: PayloadStruct {
     )
 }
 
-/// The response to removing a key.
 package struct RemovedKeyView: PayloadStruct {
     package var id = 0
     package var version: Int64 = 0

@@ -155,7 +155,6 @@ package struct DrainView: PayloadStruct {
     ])
 }
 
-/// The result of forgetting a member.
 package struct ForgottenMemberView: PayloadStruct {
     package var name = NodeName("")
     package var lostRuns = 0
@@ -171,7 +170,6 @@ package struct ForgottenMemberView: PayloadStruct {
     ])
 }
 
-/// The result of removing a member.
 package struct RemovedMemberView: PayloadStruct {
     package var name = NodeName("")
     private var isRemoved = true

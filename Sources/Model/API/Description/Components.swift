@@ -1,10 +1,8 @@
-// The JSON Schemas of payloads, each listed once under its name.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Writes JSON Schemas of draft 2020-12, and collects those that they refer to.
+/// Writes payloads' JSON Schemas (draft 2020-12), and collects those that they refer to by name.
 struct Components {
     private static let writer = JSONSchema(for: .describing, texts: .ofManifests)
 

@@ -1,9 +1,7 @@
-// The API's description of itself, made from its endpoints.
-
 internal import Fields
 package import Vocabulary
 
-/// Writes an OpenAPI document.
+/// Writes the API's OpenAPI document from its endpoints.
 ///
 /// - SeeAlso: <https://spec.openapis.org/oas/v3.1.0>
 package struct OpenAPI {

@@ -1,7 +1,4 @@
-// The endpoints that stream live events.
-//
-// A stream is called a feed. The job list is the replicated set of all jobs and other objects, and
-// a revision identifies one commit in its history.
+// The endpoints that stream live events, as feeds.
 
 package import Fields
 package import Manifests

@@ -1,4 +1,4 @@
-// The endpoints that show, retry and kill chains (jobs linked by `after`), and decide approvals.
+// The endpoints that show, retry and kill chains, and decide approvals.
 
 package import Fields
 package import Vocabulary

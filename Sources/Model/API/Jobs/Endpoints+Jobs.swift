@@ -52,7 +52,6 @@ extension Endpoints {
     )
 }
 
-/// A page of jobs.
 package typealias JobListing = Listing<JobView, JobCountView>
 
 /// The job list revision that a page of jobs comes from, and the total number of matches.

@@ -11,7 +11,6 @@ extension Endpoints {
     )
 }
 
-/// A request to rename a job.
 package struct RenameRequest: PayloadStruct {
     package var name = ""
 

@@ -38,7 +38,6 @@ package struct StatsQuery: PayloadStruct {
     )
 }
 
-/// A page of run totals.
 package typealias TotalsListing = Listing<TotalsView, Nothing>
 
 /// One day's run totals, for one job or for all.

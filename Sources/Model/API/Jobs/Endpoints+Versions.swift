@@ -31,7 +31,6 @@ extension VersionPath {
     package var version: String { segments.last ?? "" }
 }
 
-/// A page of a job's versions.
 package typealias JobVersionListing = Listing<JobVersionView, Nothing>
 
 /// A job as it was after one edit.

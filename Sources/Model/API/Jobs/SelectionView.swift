@@ -1,5 +1,3 @@
-// The jobs that a stored selection matches.
-
 package import Fields
 internal import Vocabulary
 

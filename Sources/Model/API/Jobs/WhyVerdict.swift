@@ -1,6 +1,4 @@
-// The verdicts of `rota why`.
-
-/// The past or expected outcome of a scheduled time.
+/// The past or expected outcome of a scheduled time, as `rota why` reports it.
 package enum WhyVerdict: String, WireEnum {
     /// Started on time.
     case ran

@@ -57,7 +57,6 @@ package struct LogQuery: PayloadStruct {
     ])
 }
 
-/// The query parameters of a log search.
 package struct LogSearchQuery: PayloadStruct {
     /// Whether the search is case-sensitive.
     package enum CaseMode: String, WireEnum { case exact, any }

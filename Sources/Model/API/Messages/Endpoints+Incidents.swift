@@ -35,9 +35,7 @@ extension Endpoints {
     )
 }
 
-/// A page of incidents.
 package typealias IncidentListing = Listing<IncidentView, Nothing>
-/// A page of silences.
 package typealias SilenceListing = Listing<SilenceView, Nothing>
 
 /// One incident of a job, a member or the store.

@@ -59,10 +59,8 @@ extension Endpoints {
     )
 }
 
-/// A page of messages.
 package typealias MessageListing = Listing<MessageView, Nothing>
 
-/// The filters for listing messages.
 package struct MessagesQuery: PayloadStruct {
     package var page = PageQuery()
     package var channel: String?

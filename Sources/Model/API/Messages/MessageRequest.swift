@@ -1,5 +1,3 @@
-// The request to send a message.
-
 package import Fields
 internal import Manifests
 internal import Messages

@@ -106,7 +106,6 @@ package struct DryRunQuery: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// The field `tenant` of a response.
     package static func tenant(_ path: Path<String>) -> Self {
         .always("tenant", path, "The tenant that it belongs to.", as: "default")
     }
@@ -116,7 +115,6 @@ extension Field where Owner: Payload {
         .optional(Manifest.Key.set.rawValue, path, help, as: "shop", format: .applySet)
     }
 
-    /// The field `job` of a response.
     package static func job(_ path: Path<String>) -> Self {
         .always("job", path, "The name of its job.", as: "report")
     }

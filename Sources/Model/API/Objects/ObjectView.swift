@@ -96,7 +96,6 @@ extension Field where Owner: Payload {
         .defaulted("spec", path, "The stored spec; omitted if it is entirely unreadable.")
     }
 
-    /// The field `unreadable` of a response.
     static func unreadable(_ path: Path<String?>) -> Self {
         .optional(
             "unreadable",

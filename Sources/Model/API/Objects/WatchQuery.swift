@@ -1,4 +1,4 @@
-// The parameters for watching the job list, the replicated set of all jobs and other objects.
+// The parameters for watching the job list.
 
 package import Fields
 package import Manifests

@@ -12,7 +12,6 @@ extension Endpoints {
     )
 }
 
-/// A page of the audit log.
 package typealias AuditListing = Listing<AuditEntryView, HeadView>
 
 /// The position that a listing has reached in the audit log.

@@ -32,10 +32,8 @@ extension Endpoints {
     )
 }
 
-/// A page of tenants.
 package typealias TenantListing = Listing<TenantView, Nothing>
 
-/// A tenant.
 package struct TenantView: PayloadStruct {
     /// A tenant's resource usage.
     package struct Status: PayloadStruct {

@@ -24,7 +24,6 @@ extension Endpoints {
     )
 }
 
-/// A page of tokens.
 package typealias TokenListing = Listing<TokenView, Nothing>
 
 /// An API token; its name, tenant and role are `nil` if this release cannot read the stored token.
@@ -93,7 +92,6 @@ package struct TokenView: PayloadStruct {
     ])
 }
 
-/// A request to create a token.
 package struct TokenRequest: PayloadStruct {
     package var name = ""
     package var tenant: String?

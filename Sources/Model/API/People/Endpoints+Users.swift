@@ -60,7 +60,6 @@ extension Endpoints {
     )
 }
 
-/// A page of users.
 package typealias UserListing = Listing<UserView, Nothing>
 
 /// The roles of a user or token, inlined into the enclosing response.

@@ -38,7 +38,6 @@ extension Endpoints {
     )
 }
 
-/// A page of runs.
 package typealias RunListing = Listing<RunView, TrimmingView>
 
 /// Indicates on the last page of a job's runs that older runs were pruned.
@@ -82,7 +81,6 @@ package struct RunFilterQuery: PayloadStruct {
     )
 }
 
-/// The filters for listing runs.
 package struct RunsQuery: PayloadStruct {
     package var filter = RunFilterQuery()
     package var job: String?
@@ -102,7 +100,6 @@ package struct RunsQuery: PayloadStruct {
     )
 }
 
-/// The options for killing a run.
 package struct KillRequest: PayloadStruct {
     package var grace: Duration?
 

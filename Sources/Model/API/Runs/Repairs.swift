@@ -1,6 +1,4 @@
 // The requests and responses for retrying a run, or marking it as done.
-//
-// A run's chain is the group of jobs, linked by `after`, that share the run's scheduled time.
 
 package import Fields
 package import Vocabulary

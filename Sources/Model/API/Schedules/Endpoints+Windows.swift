@@ -21,7 +21,6 @@ extension Endpoints {
     )
 }
 
-/// A page of windows.
 package typealias WindowListing = Listing<WindowView, Nothing>
 
 /// Selects whether ending a window also stops catching up the runs that it skipped.
@@ -70,7 +69,6 @@ package struct WindowRequest: PayloadStruct {
     ])
 }
 
-/// A maintenance window.
 package struct WindowView: PayloadStruct {
     /// The phase of a window.
     package enum State: String, WireEnum {

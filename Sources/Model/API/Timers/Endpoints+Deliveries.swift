@@ -1,6 +1,6 @@
 // The endpoint that lists a job's deliveries, the requests that its webhook has received.
 //
-// Each accepted request creates a timer, which is a one-off start of the job.
+// Each accepted request creates a timer.
 
 package import Fields
 package import Vocabulary

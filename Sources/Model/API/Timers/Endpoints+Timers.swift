@@ -1,4 +1,4 @@
-// The endpoints and requests for webhooks and timers (one-off starts of a job, each with a key).
+// The endpoints and requests for webhooks and timers.
 
 package import Fields
 package import Vocabulary

@@ -1,10 +1,8 @@
-// The responses about timers (one-off starts of a job, each with a key), and about the webhook
-// requests that create timers.
+// The responses about timers, and about the webhook requests that create timers.
 
 package import Fields
 package import Vocabulary
 
-/// A page of a job's timers.
 package typealias TimerListing = Listing<TimerView, TimerCounts>
 
 /// How many timers a job has.
@@ -22,7 +20,6 @@ package struct TimerCounts: PayloadStruct {
     ])
 }
 
-/// One timer.
 package struct TimerView: PayloadStruct {
     package var job = ""
     package var key = ""

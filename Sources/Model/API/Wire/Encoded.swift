@@ -1,5 +1,3 @@
-// A payload together with its raw document.
-
 package import Fields
 package import Vocabulary
 

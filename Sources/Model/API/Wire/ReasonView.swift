@@ -27,12 +27,10 @@ extension Reason: WireValue {
 }
 
 extension Field where Owner: Payload {
-    /// The field `code` of a reason.
     static func reasonCode(_ path: Path<String>) -> Self {
         .always("code", path, "The reason code, as listed in the reference.", as: "node-lost")
     }
 
-    /// The field `values` of a reason.
     static func reasonValues(_ path: Path<[String: Value]>) -> Self {
         .always("values", path, "The values of the message's placeholders.", as: ["node": "web1"])
     }

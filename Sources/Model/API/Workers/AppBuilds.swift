@@ -1,10 +1,8 @@
-// The HTTP header in which an application sends its build number when it sets a timer.
-//
-// A timer is a one-off start of a job. The number keeps it from workers that run older code.
-
 package import Vocabulary
 
-/// The build numbers of the apps in the calling process.
+/// The build numbers of the calling process's apps, which it sends in a header with a timer.
+///
+/// The number keeps the timer from workers that run older code.
 package struct AppBuilds: Equatable, Sendable {
     package static let header = "Rota-Build"
     /// The valid build numbers: those that every JSON parser reads exactly.

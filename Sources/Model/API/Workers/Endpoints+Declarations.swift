@@ -78,7 +78,6 @@ package struct DeclarationRequest: PayloadStruct {
     ])
 }
 
-/// The result of a declaration.
 package struct DeclarationView: PayloadStruct {
     /// What was done to a job.
     package enum Action: String, WireEnum { case create, update, pause, unchanged, refused }

@@ -1,7 +1,4 @@
 // The endpoints with which operators manage workers and their apps.
-//
-// A worker is an application's process that takes runs from a node, and an executor does the same
-// by XXL-JOB's protocol. An app is the name that all processes of one application share.
 
 package import Fields
 package import Vocabulary
@@ -33,10 +30,8 @@ extension Endpoints {
     )
 }
 
-/// A page of workers.
 package typealias WorkerListing = Listing<WorkerView, Nothing>
 
-/// The filters for listing workers.
 package struct WorkersQuery: PayloadStruct {
     package var app: String?
     package var page = PageQuery()
