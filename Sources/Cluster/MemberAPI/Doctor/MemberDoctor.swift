@@ -67,10 +67,8 @@ package struct MemberDoctor: Sendable {
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
         await monitor.loop(.selfCheck, every: settings.timings.selfCheck) {
-            let failures = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
-                .compactMap {
-                    $0.failure(foundBy: settings.name)
-                }
+            let results = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
+            let failures = results.compactMap { $0.failure(foundBy: settings.name) }
             let former = exchange(&suspects, with: [])
             let lasting = failures.filter { failure in
                 former.contains { $0.member == failure.member && $0.name == failure.name }

@@ -18,7 +18,7 @@ package final class CertificateManager: CertificateSource {
 
     private static let interval = Duration.seconds(10)
     private static let fileLimit = 1 << 20
-    /// The failure in a row that is logged first, and how many more lie between warnings: an hour's.
+    /// Failures to renew are logged when this many come in a row, and then about once an hour.
     private static let firstWarning = 10
     private static let warningPeriod = 360
 

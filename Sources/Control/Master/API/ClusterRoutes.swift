@@ -75,9 +75,8 @@ struct ClusterRoutes: RouteGroup {
 
     private static func busiestJobs(of runs: [RunRecord], namingTenants: Bool) -> [String: Int] {
         let names = runs.map { (namingTenants ? $0.name.tenant + ":" : "") + $0.name.name }
-        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +).filter {
-            $1 >= busyRunCount
-        }
+        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
+            .filter { $1 >= busyRunCount }
         let most = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(busiestJobLimit)
         return Dictionary(most.map { ($0, $1) }) { $1 }
     }

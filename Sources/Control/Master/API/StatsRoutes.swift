@@ -32,11 +32,8 @@ struct StatsRoutes: RouteGroup {
             {
                 names = try await operations.jobs.nameHistory(of: record)
             }
-            let days = try await totals(
-                ofLast: query.days ?? Self.defaultDays,
-                of: names,
-                in: tenant
-            )
+            let count = query.days ?? Self.defaultDays
+            let days = try await totals(ofLast: count, of: names, in: tenant)
             return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
         }
         Route(Endpoints.jobStats, .role(.reader), jobStats)

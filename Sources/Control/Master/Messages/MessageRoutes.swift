@@ -109,10 +109,8 @@ struct MessageRoutes: RouteGroup {
             throw Problems.routes.noSuchReceipt()
         }
         let body = request.call.request.body
-        let form = String(decoding: body.prefix(Self.formBytes), as: UTF8.self).split(
-            separator: "&"
-        )
-        .map { $0.split(separator: "=").map(String.init) }
+        let text = String(decoding: body.prefix(Self.formBytes), as: UTF8.self)
+        let form = text.split(separator: "&").map { $0.split(separator: "=").map(String.init) }
         guard
             let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last

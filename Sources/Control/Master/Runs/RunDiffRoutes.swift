@@ -12,7 +12,7 @@ struct RunDiffRoutes: RouteGroup {
     private static let firstLineLimit = 10
     /// The number of bytes read from each end of the run's log.
     private static let logBytes = 256 << 10
-    /// The same for the other run, which has gone on writing past the point where a failed one stops.
+    /// The same for the other run, since a successful run goes on writing where a failed one stops.
     private static let otherLogBytes = 4 * logBytes
 
     let master: MasterContext

@@ -71,7 +71,7 @@ enum RunDifference {
         }
         var rest = line[...]
         while let first = rest.first {
-            let word = rest.prefix(while: \.isLetterOrDigit)
+            let word = rest.prefix { $0.isLetterOrDigit }
             rest = rest.dropFirst(max(1, word.count))
             if word.isEmpty {
                 if first > 0x20 { normalized.append(first) }

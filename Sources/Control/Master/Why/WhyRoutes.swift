@@ -206,8 +206,8 @@ struct WhyRoutes: RouteGroup {
         facts.step = try await master.store.steps(of: [key])[0]
         guard let name = facts.job.spec.flow.pool else { return }
         let poolKey = ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
-        let pool = try await master.store.dryRunClaims(ClaimQuery(pools: [poolKey])).pools.values
-            .first
+        let query = ClaimQuery(pools: [poolKey])
+        let pool = try await master.store.dryRunClaims(query).pools.values.first
         facts.pool = pool.map { Reasons.why.poolUse(name, $0.used, $0.limit) }
         guard let pool, pool.used > 0, !facts.waiting.isEmpty, caller.app == nil else { return }
         facts.poolHolders = try await master.store.runs(inPool: poolKey)
