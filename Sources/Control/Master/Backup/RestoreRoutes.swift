@@ -25,7 +25,12 @@ struct RestoreRoutes: RouteGroup {
                 Self.read(request.body.ledger, by: BackupCodec.ledger)
             )
             var view = OversizeView()
-            view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
+            view.pieces = pieces.map { piece in
+                OversizeView.Piece { view in
+                    view.name = piece.name
+                    view.bytes = piece.bytes
+                }
+            }
             view.hint = pieces.isEmpty ? "" : Restore.sizeHint
             return view
         }

@@ -115,7 +115,10 @@ struct RunPage {
     }
 
     private mutating func recordMissingLog(_ run: RunID, because why: String) {
-        missing.append(BackupContents.MissingLog(of: run, why: why))
+        var log = BackupContents.MissingLog()
+        log.run = run
+        log.why = why
+        missing.append(log)
         counts["logs_missing", default: 0] += 1
     }
 }

@@ -56,13 +56,6 @@ package struct BackupContents: PayloadStruct {
         package var run = RunID("")
         package var why = ""
 
-        package init() {}
-
-        package init(of run: RunID, why: String) {
-            self.run = run
-            self.why = why
-        }
-
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run that the log belongs to."),
             .always("why", \.why, "Why the log could not be fetched.", as: "web1 does not answer."),

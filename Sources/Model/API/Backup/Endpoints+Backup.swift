@@ -70,13 +70,6 @@ package struct OversizeView: PayloadStruct {
         package var name = ""
         package var bytes = 0
 
-        package init() {}
-
-        package init(name: String, bytes: Int) {
-            self.name = name
-            self.bytes = bytes
-        }
-
         package static let table = FieldTable<Self>([
             .always(
                 "name",
