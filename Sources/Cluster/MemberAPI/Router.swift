@@ -1,5 +1,3 @@
-// Authorises requests and dispatches each to its handler.
-
 internal import API
 package import HTTPClient
 internal import LockLease
@@ -8,11 +6,14 @@ package import HTTPService
 package import Operations
 internal import Vocabulary
 
-/// Dispatches requests through a table of routes; no route checks access itself.
+/// Authorises requests and dispatches them through a table; no route checks access itself.
 ///
 /// A response lasts no longer than the rights of its caller: see ``OpenResponse``.
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws -> Principal
+
+    /// The longest forwarded address that is kept; valid ones are shorter.
+    private static let addressLength = 64
 
     package let routes: [Route]
     /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
@@ -70,7 +71,7 @@ package struct Router: Sendable {
         while trustedProxies.contains(where: { $0.contains(request.peer) }),
             let hop = hops.popLast()
         {
-            request.peer = String(hop.prefix(64))
+            request.peer = String(hop.prefix(Self.addressLength))
         }
         let open = OpenResponse(watchedBy: watch, slot: RequestSlot(among: shares))
         let response = await open.response { [request] in

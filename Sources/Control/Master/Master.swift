@@ -1,5 +1,3 @@
-// A running master, which edits the job list and issues kills, while nodes keep running without it.
-
 internal import JobIndex
 internal import Compat
 internal import Messages
@@ -16,6 +14,8 @@ internal import StoreOpening
 internal import Vocabulary
 
 /// A running `rota-master` process: its API server, gossip and background loops.
+///
+/// It edits the job list and issues kills; nodes keep running without it.
 package struct Master: Sendable {
     /// The timeout of a long poll of the store.
     private static let pollTimeout = Duration.seconds(1)
@@ -82,7 +82,7 @@ package struct Master: Sendable {
             ),
             provider: api.provider,
             log: log
-        ) { [gossip = services.gossip] in
+        ) {
             !gossip.members.lacking(.scopedCookies).contains { $0.role == .master }
         }
         let client = MemberClient(certificates: server.certificates) {
@@ -205,11 +205,7 @@ package struct Master: Sendable {
             let now = context.clock.now
             let steps: [() async throws -> Void] = [
                 { try await context.store.pruneLedger(at: now) },
-                {
-                    try await context.store.pruneAudit(
-                        before: now - context.api.auditAge
-                    )
-                },
+                { try await context.store.pruneAudit(before: now - context.api.auditAge) },
                 { try await context.editor.tenancy.finishRemovals() },
                 { try await context.operations.rejections.pruneRefusals() },
                 { try await context.operations.deliveries.prune() },

@@ -1,5 +1,3 @@
-// `rota-master store move`: from SQLite to a store that several hosts can share.
-
 internal import CommandTable
 internal import Documents
 internal import HostSetup
@@ -10,7 +8,7 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Moves a stopped cluster to another store, and points this host's members there.
+/// Moves a stopped cluster from SQLite to a shared store, and points this host's members there.
 enum MoveCommand {
     static let command = Command(
         "store move",
@@ -82,12 +80,8 @@ enum MoveCommand {
                 ]
                 return try await step.run(request, as: user, of: .master)
             }
-            if let file,
-                let folder = FileStore.realPath(file).flatMap({ path in
-                    path.lastIndex(of: "/").map { path[..<$0] }
-                })
-            {
-                let files = try StoreFiles(keeping: new, in: String(folder), for: user)
+            if let file, let real = FileStore.realPath(file), let slash = real.lastIndex(of: "/") {
+                let files = try StoreFiles(keeping: new, in: String(real[..<slash]), for: user)
                 (new, counts) = (files.url, try await files.checked(by: move))
             } else {
                 counts = try await move(to: new)

@@ -1,5 +1,3 @@
-// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
-
 internal import Gossip
 internal import LockLease
 internal import LogSink
@@ -7,13 +5,11 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Looks for logs in the shared log store and among the nodes.
+/// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
 struct LogLocator {
     /// A log with a minimal first page.
     typealias Found = (log: RemoteLog, page: LogPage)
 
-    /// The timeout for the first read from the node that ran the run.
-    private static let timeout = Duration.seconds(5)
     /// The timeout for each node that may have a copy, and the most nodes to query.
     private static let copyTimeout = Duration.seconds(2)
     private static let copyLimit = 16
@@ -60,13 +56,12 @@ struct LogLocator {
     private func findInLogStore(_ run: RunRecord) async throws(LogError) -> Found? {
         guard var log = sharedLog(of: run) else { return nil }
         do throws(LogError) {
-            let page = try await log.head(of: run.id, timeout: Self.timeout)
+            let page = try await log.head(of: run.id)
             if !page.isComplete, await ifAvailable({ try await log.isAwaited() }) == false {
                 log.location = .abandoned
             }
             return (log, page)
-        } catch {
-            guard case .noSuchLog = error else { throw error }
+        } catch .noSuchLog {
             return nil
         }
     }
@@ -98,7 +93,7 @@ struct LogLocator {
         do {
             let own = try await originalLog(of: run)
             do throws(LogError) {
-                return (own, try await own.head(of: run.id, timeout: Self.timeout))
+                return (own, try await own.head(of: run.id))
             } catch {
                 throw Self.problem(error, of: run, in: own)
             }

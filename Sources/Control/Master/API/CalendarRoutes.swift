@@ -1,5 +1,3 @@
-// Calendars: list, show, put, patch, remove.
-
 internal import API
 internal import JobList
 internal import HTTPService
@@ -75,8 +73,6 @@ struct CalendarRoutes: RouteGroup {
         }
     }
 
-    // MARK: Reading
-
     private func view(
         _ record: ObjectRecord,
         _ filter: AppFilter
@@ -86,8 +82,6 @@ struct CalendarRoutes: RouteGroup {
         view.status = CalendarView.Status(usedBy: users.map(\.name).filter(filter.admits))
         return view
     }
-
-    // MARK: Changing
 
     private func reply(
         with calendar: WrittenObject,

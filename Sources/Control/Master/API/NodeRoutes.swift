@@ -1,5 +1,3 @@
-// Routes that list, drain and remove nodes, and that hold all of them.
-
 internal import Membership
 internal import API
 internal import Gossip
@@ -23,12 +21,8 @@ struct NodeRoutes: RouteGroup {
             )
             return Listing(request.query.page(of: members))
         }
-        Route(Endpoints.drainNode, .to(.drainNode)) { request in
-            try await change(request, to: request.body)
-        }
-        Route(Endpoints.undrainNode, .to(.drainNode)) { request in
-            try await change(request, to: nil)
-        }
+        Route(Endpoints.drainNode, .to(.drainNode)) { try await change($0, to: $0.body) }
+        Route(Endpoints.undrainNode, .to(.drainNode)) { try await change($0, to: nil) }
         Route(Endpoints.holdCluster, .to(.holdCluster)) { request in
             try await setHold(reason: request.body.reason, as: caller(request))
         }

@@ -1,5 +1,3 @@
-// Routes with which operators list and drain workers, and pause apps.
-
 internal import API
 internal import Documents
 internal import Fields
@@ -11,9 +9,6 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/workers`, `/v1/declarations` and `/v1/apps`.
-///
-/// An app is a program that runs jobs in its own processes, called workers. A declaration is the
-/// list of jobs that a worker's code defines.
 struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 
@@ -31,7 +26,7 @@ struct WorkerRoutes: RouteGroup {
             let all = (try await workers(of: tenant) + drains).filter {
                 filter.admitsWorkers(of: $0.app)
             }
-            let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
+            let wanted = all.filter { request.query.app.isNil(or: $0.app) }
             let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
             var items = listed.items
             let pauses =
@@ -53,12 +48,8 @@ struct WorkerRoutes: RouteGroup {
             let listed = request.query.page.slice(of: found, by: \.cursor)
             return listed.listing(of: listed.items)
         }
-        Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
-            try await setPaused(true, request)
-        }
-        Route(Endpoints.resumeApp, .to(.pauseJob)) { request in
-            try await setPaused(false, request)
-        }
+        Route(Endpoints.pauseApp, .to(.pauseJob)) { try await setPaused(true, $0) }
+        Route(Endpoints.resumeApp, .to(.pauseJob)) { try await setPaused(false, $0) }
         Route(Endpoints.drainWorkers, .to(.pauseJob)) { request in
             try caller(request).requireWholeTenant()
             let host = request.path
@@ -67,9 +58,7 @@ struct WorkerRoutes: RouteGroup {
             }
             return try await setDrained(true, request)
         }
-        Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
-            try await setDrained(false, request)
-        }
+        Route(Endpoints.undrainWorkers, .to(.pauseJob)) { try await setDrained(false, $0) }
     }
 
     private func setPaused(

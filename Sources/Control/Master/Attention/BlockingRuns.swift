@@ -1,5 +1,3 @@
-// Runs that keep their own job from starting again.
-
 internal import API
 internal import JobList
 internal import CronEval
@@ -42,7 +40,7 @@ struct BlockingRuns: Sendable {
 
     private func isBlocking(_ run: RunRecord, at now: Instant) async throws -> Bool {
         guard let record = try await master.replica.object(run.name), !record.isDeleted,
-            record.uid == run.key.job, let job = ifValid({ try Editor.decode(record) }),
+            record.uid == run.key.job, let job = record.validJob,
             job.spec.overlap == .forbid, job.pause(at: now) == nil
         else { return false }
         // Most runs end before the next one is due, so that the store need not be asked.

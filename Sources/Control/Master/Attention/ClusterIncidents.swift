@@ -19,7 +19,7 @@ struct ClusterIncidents {
 
     /// Lists the problems of members, restores, alert delivery and the store.
     ///
-    /// If every live node has lost its session (its lease in the store), one entry about the store
+    /// If every live node has lost its session, one entry about the store
     /// replaces the problems that follow from that.
     func entries() async throws -> [CurrentIncidents.Entry] {
         var entries = await members()
@@ -47,14 +47,8 @@ struct ClusterIncidents {
         for incident in try await master.notifierIncidents(of: tenant)
         where incident.tenant != nil || master.nodeWatch.outageReason == nil {
             let view = AttentionView(.messages, incident.what, hint: incident.hint)
-            entries.append(
-                entry(
-                    .notifierTrouble,
-                    incident.tenant ?? Incident.notifierSubject,
-                    view,
-                    of: incident.tenant
-                )
-            )
+            let subject = incident.tenant ?? Incident.notifierSubject
+            entries.append(entry(.notifierTrouble, subject, view, of: incident.tenant))
         }
         let nodes = master.members.aliveNodes
         if !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.draining] }) {

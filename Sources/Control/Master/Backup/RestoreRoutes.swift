@@ -1,5 +1,3 @@
-// Routes that restore the pages of a backup into a new cluster.
-
 internal import Sealing
 internal import Membership
 internal import Manifests
@@ -27,7 +25,12 @@ struct RestoreRoutes: RouteGroup {
                 Self.read(request.body.ledger, by: BackupCodec.ledger)
             )
             var view = OversizeView()
-            view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
+            view.pieces = pieces.map { piece in
+                OversizeView.Piece { view in
+                    view.name = piece.name
+                    view.bytes = piece.bytes
+                }
+            }
             view.hint = pieces.isEmpty ? "" : Restore.sizeHint
             return view
         }
@@ -81,11 +84,10 @@ struct RestoreRoutes: RouteGroup {
             throw Self.unreadable
         }
         let audit = master.audit("restore.decrypt", old.clusterFingerprint, request.call)
-        var view = RestoredView()
         try await master.store.post([.audit(audit)])
         try await master.keys.adoptValues(encryptedWith: old)
-        view.revision = try await master.store.identify().head.revision
-        return view
+        let revision = try await master.store.identify().head.revision
+        return RestoredView { $0.revision = revision }
     }
 
     /// The page's objects, with the secrets that its `keys` decrypt encrypted for this cluster.

@@ -1,5 +1,3 @@
-// Decides a host's request to join the cluster.
-
 internal import API
 internal import Certificates
 internal import ClusterAccess
@@ -39,7 +37,7 @@ struct HostAdmission {
             try await requireFree(name)
         }
         var admission = AdmissionView()
-        admission.secrets.keys = master.keys.keys.ring.text
+        admission.secrets.keys = master.keyRing.text
         admission.secrets.storeURL = master.settings.store.current()
         admission.secrets.storeFiles = try StoreFiles.contents(namedIn: admission.secrets.storeURL)
         admission.secrets.authority = try master.trustedCertificate()
@@ -68,7 +66,7 @@ struct HostAdmission {
         let now = master.clock.now
         guard case .joinToken(let name) = ticket.kind else {
             try Self.refusingOnError {
-                try ticket.check(key: master.keys.keys.ring.activeKey, at: now)
+                try ticket.check(key: master.keyRing.activeKey, at: now)
             }
             return nil
         }

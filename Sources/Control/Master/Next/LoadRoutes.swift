@@ -1,5 +1,3 @@
-// The route that counts starts per interval, to show when many jobs start at once.
-
 internal import API
 internal import JobIndex
 internal import JobList
@@ -8,7 +6,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/load`.
+/// `GET /v1/load`, which counts starts per interval, to show when many jobs start at once.
 struct LoadRoutes: RouteGroup {
     /// The time limit after which the response is marked incomplete.
     private static let timeout = Duration.seconds(2)
@@ -36,7 +34,7 @@ struct LoadRoutes: RouteGroup {
             let key = ObjectKey(tenant: request.tenant, kind: .job, name: dueJob.name)
             if request.call.filter.admits(key.name),
                 let record = try await master.replica.object(key),
-                let job = ifValid({ try Editor.decode(record) }),
+                let job = record.validJob,
                 let schedule = try await master.schedules.schedule(of: record, job)
             {
                 table.add(dueJob.name, schedule, from: dueJob.due, besides: job.plannedPauses)

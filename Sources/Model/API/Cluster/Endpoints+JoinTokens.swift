@@ -48,7 +48,6 @@ package struct JoinScope: PayloadStruct {
     ])
 }
 
-/// A request for a join token.
 package struct JoinTokenRequest: PayloadStruct {
     package var name = ""
     package var scope = JoinScope()
@@ -65,7 +64,7 @@ package struct JoinTokenRequest: PayloadStruct {
             \.lifetime,
             "How long the token is valid; by default until it is revoked.",
             as: "90d",
-            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+            format: Duration.tokenLifetimeFormat
         ),
         .defaulted(
             "addresses",
@@ -76,7 +75,6 @@ package struct JoinTokenRequest: PayloadStruct {
     ])
 }
 
-/// A join token.
 package struct JoinTokenView: PayloadStruct {
     package var name = ""
     package var scope = JoinScope()

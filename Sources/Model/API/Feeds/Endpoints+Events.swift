@@ -1,7 +1,4 @@
-// The endpoints that stream live events.
-//
-// A stream is called a feed. The job list is the replicated set of all jobs and other objects, and
-// a revision identifies one commit in its history.
+// The endpoints that stream live events, as feeds.
 
 package import Fields
 package import Manifests
@@ -32,17 +29,8 @@ package struct EventsQuery: PayloadStruct {
     package var topics: [String] = []
 
     package static let table = FieldTable<Self>([
-        .optional(
-            "since",
-            \.since,
-            "Stream the changes after this position: the `rev` of an earlier event or listing.",
-            as: "1.4172"
-        ),
-        .optional(
-            "mode",
-            \.mode,
-            "Whether to send every change (the default) or only the latest state."
-        ),
+        .feedPosition(\.since),
+        .feedMode(\.mode),
         .defaulted(
             "topics",
             \.topics,

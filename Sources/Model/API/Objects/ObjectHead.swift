@@ -32,6 +32,9 @@ package struct ObjectHead: PayloadStruct {
         applySet = ObjectDocument.applySet(of: record.body)
     }
 
+    /// The object's kind and name, as in `pool/db`.
+    package var title: String { "\(kind)/\(name)" }
+
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "The object's kind, as in its manifest.", as: "job"),
         .tenant(\.tenant),
@@ -103,7 +106,6 @@ package struct DryRunQuery: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// The field `tenant` of a response.
     package static func tenant(_ path: Path<String>) -> Self {
         .always("tenant", path, "The tenant that it belongs to.", as: "default")
     }
@@ -113,7 +115,6 @@ extension Field where Owner: Payload {
         .optional(Manifest.Key.set.rawValue, path, help, as: "shop", format: .applySet)
     }
 
-    /// The field `job` of a response.
     package static func job(_ path: Path<String>) -> Self {
         .always("job", path, "The name of its job.", as: "report")
     }

@@ -90,18 +90,12 @@ package struct AnyObjectView: PayloadStruct {
     )
 }
 
-extension ObjectHead {
-    /// The object's kind and name, as in `pool/db`.
-    package var title: String { "\(kind)/\(name)" }
-}
-
 extension Field where Owner: Payload {
     /// The field `spec` of a response, whose property is `null` by default.
     static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {
         .defaulted("spec", path, "The stored spec; omitted if it is entirely unreadable.")
     }
 
-    /// The field `unreadable` of a response.
     static func unreadable(_ path: Path<String?>) -> Self {
         .optional(
             "unreadable",

@@ -24,7 +24,6 @@ extension Endpoints {
     )
 }
 
-/// A page of tokens.
 package typealias TokenListing = Listing<TokenView, Nothing>
 
 /// An API token; its name, tenant and role are `nil` if this release cannot read the stored token.
@@ -93,7 +92,6 @@ package struct TokenView: PayloadStruct {
     ])
 }
 
-/// A request to create a token.
 package struct TokenRequest: PayloadStruct {
     package var name = ""
     package var tenant: String?
@@ -155,7 +153,7 @@ package struct TokenRequest: PayloadStruct {
             \.lifetime,
             "How long the token is valid.",
             as: "90d",
-            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+            format: Duration.tokenLifetimeFormat
         ),
     ])
 

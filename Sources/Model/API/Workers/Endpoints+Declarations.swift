@@ -34,7 +34,7 @@ package struct DeclarationQuery: PayloadStruct {
             "The application's build number; if several builds are running, only the jobs "
                 + "declared by the highest apply.",
             as: 417,
-            format: .integer(in: 0...1 << 53)
+            format: .integer(in: AppBuilds.range)
         ),
     ])
 }
@@ -78,7 +78,6 @@ package struct DeclarationRequest: PayloadStruct {
     ])
 }
 
-/// The result of a declaration.
 package struct DeclarationView: PayloadStruct {
     /// What was done to a job.
     package enum Action: String, WireEnum { case create, update, pause, unchanged, refused }
