@@ -8,7 +8,8 @@ extension Schedule {
 
     /// Splits a schedule list into its members, or returns `text` alone.
     package static func alternatives(in text: String) -> [String] {
-        guard text.utf8.count <= 1_024, text.utf8.contains(UInt8(ascii: "|")) else { return [text] }
+        guard text.utf8.count <= ScheduleReader.maximumLength, text.utf8.contains(UInt8(ascii: "|"))
+        else { return [text] }
         return text.split(separator: separator, omittingEmptySubsequences: false).map(String.init)
     }
 

@@ -142,8 +142,8 @@ extension Collection<UInt8> {
     var quoted: String {
         // 300 bytes hold at least 75 characters, enough to detect that truncation is needed.
         let scalars = String(decoding: prefix(300), as: UTF8.self).unicodeScalars
-        let start = String.UnicodeScalarView(scalars.prefix(scalars.count > 40 ? 37 : 40))
-        let shown = String(start).escapingInvisibles
-        return scalars.count > 40 ? "\"\(shown)...\"" : "\"\(shown)\""
+        let dots = scalars.count > String.quotedLength ? "..." : ""
+        let start = String.UnicodeScalarView(scalars.prefix(String.quotedLength - dots.count))
+        return "\"\(String(start).escapingInvisibles)\(dots)\""
     }
 }

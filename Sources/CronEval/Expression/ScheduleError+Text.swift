@@ -51,6 +51,6 @@ extension ScheduleError {
 extension String {
     /// The string, truncated for use in an error message.
     var quotable: String {
-        utf8.count <= 40 ? self : prefix(37) + "..."
+        utf8.count <= Self.quotedLength ? self : prefix(Self.quotedLength - "...".count) + "..."
     }
 }

@@ -156,7 +156,7 @@ extension FieldPattern {
         "@monthly": macro(days: 2),
         "@weekly": macro(weekdays: 1),
         "@daily": macro(), "@midnight": macro(),
-        "@hourly": macro(hours: 0xFF_FFFF),
+        "@hourly": macro(hours: TimePattern.allHours),
     ]
 
     /// A pattern that fires on the hour; the arguments are bit masks, so `days: 2` means the 1st.

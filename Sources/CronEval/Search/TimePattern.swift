@@ -8,6 +8,8 @@ struct TimePattern: Equatable, Sendable {
     let minutes: UInt64
     let hours: UInt32
 
+    static var allHours: UInt32 { 0xFF_FFFF }
+
     /// The earliest selected time.
     var first: Int64 {
         Self.time(

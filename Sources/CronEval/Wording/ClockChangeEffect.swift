@@ -44,7 +44,7 @@ extension Schedule {
             return alternatives.flatMap { $0.clockChanges(in: instants) }
         }
         guard case .fields(let pattern) = timing else { return [] }
-        if pattern.times.hours == 0xFF_FFFF, clock.followsChanges { return [] }
+        if pattern.times.hours == TimePattern.allHours, clock.followsChanges { return [] }
         let seconds = instants.lowerBound.unixSeconds..<instants.upperBound.unixSeconds
         return clock.zone.segments.filter { seconds.contains($0.start) }.compactMap { segment in
             guard segment.beginsWithGap || segment.overlapEnd > segment.start else { return nil }

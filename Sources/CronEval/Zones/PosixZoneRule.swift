@@ -130,7 +130,8 @@ struct PosixZoneRule: Sendable {
         /// `,date[/time]`.
         mutating func transition() -> Transition? {
             guard rest.accept(","), let day = day() else { return nil }
-            guard rest.accept("/") else { return Transition(day: day, time: 7_200) }
+            // Without a time, clocks change at 02:00.
+            guard rest.accept("/") else { return Transition(day: day, time: 2 * 3_600) }
             return time(hours: 167).map { Transition(day: day, time: $0) }
         }
 

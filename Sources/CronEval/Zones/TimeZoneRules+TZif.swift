@@ -56,15 +56,20 @@ private struct ZoneFile {
 
     /// RFC 9636, section 3.2: offsets must be more than -25 and less than 26 hours.
     private static let offsets: ClosedRange<Int64> = -89_999...93_599
+    private static let headerBytes = 44
+    /// Keeps the number of segments, with those of the footer, within the 16 bits of their index.
+    private static let timeLimit = 60_000
 
     /// - Returns: The version, a digit, or 0 for version 1.
     mutating func readHeader() throws(ZoneFileError) -> UInt8 {
-        guard bytes.count - position >= 44, bytes[position...].starts(with: "TZif".utf8) else {
+        guard bytes.count - position >= Self.headerBytes,
+            bytes[position...].starts(with: "TZif".utf8)
+        else {
             throw position == 0 ? .notTZif : .truncated
         }
         let version = bytes[position + 4]
         countsStart = position + 20
-        position += 44
+        position += Self.headerBytes
         return version
     }
 
@@ -88,7 +93,9 @@ private struct ZoneFile {
         // This also checks that all the reads below are within the file.
         try skipBlock(timeSize: timeSize)
         guard count(.leapSeconds) == 0 else { throw .leapSeconds }
-        guard (1...256).contains(count(.types)), count(.times) < 60_000 else { throw .outOfBounds }
+        guard (1...256).contains(count(.types)), count(.times) < Self.timeLimit else {
+            throw .outOfBounds
+        }
 
         let typesStart = start + count(.times) * (timeSize + 1)
         let offsets = (0..<count(.types)).map { signedNumber(at: typesStart + 6 * $0, size: 4) }

@@ -84,7 +84,7 @@ package struct DocumentError: Error, Equatable, Sendable {
         case .tab: "YAML does not allow a tab here; indent with spaces only"
         case .reservedStart(let value):
             "a value cannot start with \(Self.start(of: value, scalars: 1)) unless it is in quotes;"
-                + " write \"\(Self.start(of: value, scalars: 40))\""
+                + " write \"\(Self.start(of: value, scalars: String.quotedLength))\""
         case .notFinite(let number):
             "\(quoted(number)) cannot be stored as a number; write a finite one, or put it in "
                 + "quotes"
@@ -92,9 +92,10 @@ package struct DocumentError: Error, Equatable, Sendable {
         }
     }
 
-    /// Returns `text` in backquotes, truncated to 40 characters because it is untrusted input.
+    /// Returns `text` in backquotes, truncated because it is untrusted input.
     private func quoted(_ text: String) -> String {
-        "`\(Self.start(of: text, scalars: 40))\(text.unicodeScalars.count > 40 ? "…" : "")`"
+        let dots = text.unicodeScalars.count > String.quotedLength ? "…" : ""
+        return "`\(Self.start(of: text, scalars: String.quotedLength))\(dots)`"
     }
 
     private static func start(of text: String, scalars count: Int) -> String {

@@ -24,7 +24,7 @@ package enum JSON {
     /// - SeeAlso: RFC 8259.
     package static func parse(
         _ bytes: [UInt8],
-        limit: Int = 4 << 20,
+        limit: Int = DocumentLimits.defaultBytes,
         texts: TextFields = .none,
         as context: TextFields.Place = .other,
         verbatim: [[String]] = []
@@ -37,7 +37,10 @@ package enum JSON {
 
     /// Like ``parse(_:limit:texts:as:verbatim:)``, but returns `nil` for invalid or oversized
     /// input.
-    package static func parseIfValid(_ bytes: [UInt8], limit: Int = 4 << 20) -> Value? {
+    package static func parseIfValid(
+        _ bytes: [UInt8],
+        limit: Int = DocumentLimits.defaultBytes
+    ) -> Value? {
         ifValid { try parse(bytes, limit: limit) }
     }
 

@@ -15,7 +15,7 @@ package enum YAML {
     /// - SeeAlso: YAML 1.2.2, section 5.2 for byte order marks, 10.3 for the core schema.
     package static func parse(
         _ bytes: [UInt8],
-        limit: Int = 4 << 20,
+        limit: Int = DocumentLimits.defaultBytes,
         texts: TextFields = .none
     ) throws(DocumentError) -> [Value] {
         try DocumentLimits.checkSize(of: bytes, limit: limit)

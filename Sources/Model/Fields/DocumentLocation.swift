@@ -4,6 +4,9 @@ package import Vocabulary
 
 /// A location in a document, at which errors can be reported.
 package struct DocumentLocation {
+    /// The list of fields is long, so only this many errors about unknown names repeat it.
+    private static let errorsWithFieldList = 10
+
     package let context: DecodingContext
     private let parent: String
     /// The last path component; separate from `parent`, since most locations never need a pointer.
@@ -76,8 +79,8 @@ package struct DocumentLocation {
         guard context.collectsErrors else { return members }
         let unknownNames = members.keys.filter { !known.contains($0) }
         for (index, name) in unknownNames.sorted().enumerated() where context.collectsErrors {
-            // The list of fields is long, so it is not repeated for every one of many errors.
-            self[name].report(known.unknownFieldError(of: name, listsFields: index < 10))
+            let listsFields = index < Self.errorsWithFieldList
+            self[name].report(known.unknownFieldError(of: name, listsFields: listsFields))
         }
         return members
     }

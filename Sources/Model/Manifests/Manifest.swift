@@ -104,7 +104,7 @@ extension Manifest.Subject {
         func field(_ shape: Shape, _ help: String) -> FieldDescription {
             FieldDescription(key.rawValue, shape, isRequired ? .required : .optional, help: help)
         }
-        let name = Shape.text(bytes: 127)
+        let name = Shape.text(bytes: ObjectKey.nameBytes)
         return switch (key, self) {
         case (.kind, _): field(.word([kindName]), "The kind of object; `job` by default.")
         case (.name, .tenant):

@@ -48,7 +48,7 @@ package struct SetAssignment: Equatable, Sendable {
 extension Format<String> {
     /// The format of a set's name, which follows the rule for object names.
     package static var applySet: Self {
-        text(bytes: 127)
+        text(bytes: ObjectKey.nameBytes)
             .expecting("a-z, 0-9, and . _ / - after the first letter", where: ObjectKey.isValid)
     }
 }

@@ -22,7 +22,7 @@ package struct User: Equatable, Sendable {
     package init(name: String) throws(Problem) {
         guard Self.isValid(name: name) else {
             let shown = Value.string(name).forDisplay
-            let advice = "up to 100 of a-z, 0-9 and . _ @ + -"
+            let advice = "up to \(Self.nameBytes) of a-z, 0-9 and . _ @ + -"
             throw .field("name", Reasons.validation.wrongValue(shown, advice))
         }
         self.name = name
@@ -40,10 +40,11 @@ package struct User: Equatable, Sendable {
     }
 
     private static let limitedKey = "limited"
+    private static let nameBytes = 100
 
     /// Whether `name` is `[a-z0-9][a-z0-9._@+-]{0,99}`.
     package static func isValid(name: String) -> Bool {
-        name.utf8.count <= 100 && name.utf8.first?.isLowercaseOrDigit == true
+        name.utf8.count <= nameBytes && name.utf8.first?.isLowercaseOrDigit == true
             && name.utf8.allSatisfy { $0.isLowercaseOrDigit || "._@+-".utf8.contains($0) }
     }
 

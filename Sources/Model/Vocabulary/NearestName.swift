@@ -18,10 +18,12 @@ extension String {
     package func editDistance(to other: String) -> Int {
         // A long word is compared with many names, so avoid splitting it into characters each time.
         let longest = Swift.max(utf8.count, other.utf8.count)
-        guard longest <= 64 * 4 else { return longest }
+        let letterLimit = 64
+        guard longest <= letterLimit * 4 else { return longest }
         let left = Array(self)
         let right = Array(other)
-        guard left.count <= 64, right.count <= 64 else { return Swift.max(left.count, right.count) }
+        let letters = Swift.max(left.count, right.count)
+        guard letters <= letterLimit else { return letters }
         var twoBack: [Int] = []
         var previous = Array(0...right.count)
         for row in 0..<left.count {

@@ -7,6 +7,11 @@ package enum Punycode {
     private static let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
     private static let base = 36
     private static let thresholds = 1...26
+    /// The other parameters of RFC 3492, section 5, under its names.
+    private static let initialN = 128
+    private static let initialBias = 72
+    private static let damp = 700
+    private static let skew = 38
     /// The maximum size of a DNS label in bytes.
     private static let labelLimit = 63
 
@@ -38,17 +43,17 @@ package enum Punycode {
         let basicCount = text.utf8.count
         if basicCount > 0 { text += "-" }
         var doneCount = basicCount
-        var next = 128
+        var next = initialN
         var delta = 0
-        var bias = 72
-        for point in Set(points).filter({ $0 >= 128 }).sorted() {
+        var bias = initialBias
+        for point in Set(points).filter({ $0 >= initialN }).sorted() {
             delta += (point - next) * (doneCount + 1)
             for other in points {
                 if other < point { delta += 1 }
                 guard other == point else { continue }
                 text += number(delta, bias: bias)
                 doneCount += 1
-                bias = Self.bias(after: delta / (doneCount == basicCount + 1 ? 700 : 2), doneCount)
+                bias = Self.bias(after: delta / (doneCount == basicCount + 1 ? damp : 2), doneCount)
                 delta = 0
             }
             delta += 1
@@ -78,6 +83,6 @@ package enum Punycode {
             delta /= span
             bias += base
         }
-        return bias + (span + 1) * delta / (delta + 38)
+        return bias + (span + 1) * delta / (delta + skew)
     }
 }

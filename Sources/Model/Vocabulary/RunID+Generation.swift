@@ -1,6 +1,7 @@
 // Generation of run IDs.
 
 extension RunID {
+    static var length: Int { 26 }
     private static let alphabet = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ".utf8)
 
     /// Generates a ULID: 48 bits of milliseconds, then 80 random bits.
@@ -16,7 +17,7 @@ extension RunID {
     init(at now: Instant, _ first: UInt64, _ second: UInt64) {
         let time = UInt64(clamping: now.unixMilliseconds)
         let alphabet = Self.alphabet
-        let text = unsafe String(unsafeUninitializedCapacity: 26) { buffer in
+        let text = unsafe String(unsafeUninitializedCapacity: Self.length) { buffer in
             for index in 0..<10 {
                 let digit = time >> UInt64(45 - 5 * index) & 31
                 unsafe buffer.initializeElement(at: index, to: alphabet[Int(digit)])
@@ -26,14 +27,14 @@ extension RunID {
                 let digit = bits >> UInt64(59 - 5 * (index % 8)) & 31
                 unsafe buffer.initializeElement(at: 10 + index, to: alphabet[Int(digit)])
             }
-            return 26
+            return Self.length
         }
         self.init(text)
     }
 
     /// Decodes the characters at `range` as a number; returns `nil` if this is not a ULID.
     func number(in range: Range<Int>) -> UInt64? {
-        guard text.utf8.count == 26 else { return nil }
+        guard text.utf8.count == Self.length else { return nil }
         var number: UInt64 = 0
         for byte in text.utf8.dropFirst(range.lowerBound).prefix(range.count) {
             guard let digit = Self.alphabet.firstIndex(of: byte) else { return nil }

@@ -15,8 +15,8 @@ extension ShellTask {
     package static func validationError(ofVariable name: String) -> String? {
         let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || $0.isLetterOrDigit }
         guard let first = name.utf8.first, isPlain, !first.isDigit else {
-            let shown = String(name.unicodeScalars.prefix(40)).escapingInvisibles
-            let dots = name.unicodeScalars.count > 40 ? "…" : ""
+            let shown = String(name.unicodeScalars.prefix(String.quotedLength)).escapingInvisibles
+            let dots = name.unicodeScalars.count > String.quotedLength ? "…" : ""
             return """
                 "\(shown)\(dots)" is not a valid variable name; use letters, digits and _, and do \
                 not start with a digit

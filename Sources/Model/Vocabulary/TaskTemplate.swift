@@ -103,7 +103,7 @@ package struct TaskTemplate: Hashable, Sendable {
                 "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}"
             }
             .joined(separator: ", ")
-            let shown = String(name.unicodeScalars.prefix(40))
+            let shown = String(name.unicodeScalars.prefix(String.quotedLength))
             throw ValidationError(
                 detail: "{{\(shown)}} is not a known placeholder; write one of \(known), "
                     + "{{secret.NAME}}, or {{open}} for two braces"

@@ -24,6 +24,9 @@ extension Value {
 }
 
 extension String {
+    /// How many scalars of untrusted input an error message quotes.
+    package static let quotedLength = 40
+
     /// The string escaped as one component of a JSON pointer.
     ///
     /// - SeeAlso: RFC 6901, section 3.
@@ -36,7 +39,7 @@ extension String {
 
     /// The text as a refusal shows it between quotes: shortened, and in one line.
     package var forDisplay: String {
-        let start = String(unicodeScalars.prefix(40))
+        let start = String(unicodeScalars.prefix(Self.quotedLength))
         let line = start.map { $0.isNewline ? " " : String($0) }.joined()
         return line.escapingInvisibles + (start == self ? "" : "…")
     }

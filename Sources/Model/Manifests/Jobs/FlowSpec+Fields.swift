@@ -135,7 +135,7 @@ extension Format<[String: RequiredOutcome]> {
     /// A job name, a map from job names to required outcomes, or a list of either.
     fileprivate static var predecessors: Self {
         let outcomes = Shape.map(of: .word(RequiredOutcome.allCases.map(\.rawValue)), count: .max)
-        let entry = Shape.oneOf([.scalar(bytes: 127), outcomes])
+        let entry = Shape.oneOf([.scalar(bytes: ObjectKey.nameBytes), outcomes])
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, location in
             var after: [String: RequiredOutcome] = [:]
             for item in value.array ?? [value] {

@@ -76,8 +76,8 @@ extension JobSpec {
     private func results(namedBy name: String) -> [Substring] {
         guard name.hasPrefix(InputName.resultPrefix) else { return [] }
         let rest = name.dropFirst(InputName.resultPrefix.count)
-        // A job's name has at most 127 characters, and a dot follows it.
-        return rest.prefix(128).indices
+        // A dot follows the job's name.
+        return rest.prefix(ObjectKey.nameBytes + 1).indices
             .filter { rest[$0] == "." && flow.after[String(rest[..<$0])] != nil }
             .map { rest[$0...].dropFirst() }
     }

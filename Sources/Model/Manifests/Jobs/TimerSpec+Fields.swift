@@ -5,13 +5,15 @@ internal import Messages
 package import Vocabulary
 
 extension TimerSpec: Document {
+    private static let longestDuration = Duration.seconds(400 * 86_400)
+
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
         Field(
             "keep",
             \.keep,
-            .duration(in: shortestKeep...(.seconds(400 * 86_400))),
+            .duration(in: shortestKeep...longestDuration),
             help: """
                 How long the key of a done, cancelled or expired timer cannot start another run. \
                 Done and cancelled timers are then removed; expired ones stay.
@@ -20,7 +22,7 @@ extension TimerSpec: Document {
         Field(
             "deadline",
             \.deadline,
-            .duration(in: .seconds(1)...(.seconds(400 * 86_400))),
+            .duration(in: .seconds(1)...longestDuration),
             help:
                 "How late a timer may start before it expires. By default, timers never expire.",
             example: "1h"
@@ -67,7 +69,7 @@ extension HookSpec: Document {
         Field(
             "header",
             \.header,
-            .parsed(.scalar(bytes: 200), advice: "the name of a header") {
+            .parsed(.scalar(bytes: HookSelector.byteLimit), advice: "the name of a header") {
                 HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }
             },
             help:
@@ -138,7 +140,12 @@ extension Format<HookSelector> {
     fileprivate static let advice = "the name of a header, or a JSON pointer such as /data/id"
 
     fileprivate static var headerOrPointer: Self {
-        .parsed(.scalar(bytes: 200), advice: advice, parse: HookSelector.init, text: \.text)
+        .parsed(
+            .scalar(bytes: HookSelector.byteLimit),
+            advice: advice,
+            parse: HookSelector.init,
+            text: \.text
+        )
     }
 }
 

@@ -114,7 +114,7 @@ extension FieldTable {
         let appField = Field(
             "app",
             app,
-            .text(bytes: 127),
+            .text(bytes: ObjectKey.nameBytes),
             traits,
             help: "The application that runs the task.",
             example: "billing"

@@ -11,7 +11,7 @@ extension MessageTask: Document {
         Field(
             "channel",
             \.channel,
-            .text(bytes: 127),
+            .text(bytes: ObjectKey.nameBytes),
             help: "The channel that sends it.",
             example: "mail"
         ),

@@ -103,6 +103,6 @@ extension PodTask: Document {
 
 extension Format<String> {
     fileprivate static var kubernetesName: Self {
-        text(bytes: 63).only("a name of a-z, 0-9 and -", where: PodSite.isName)
+        text(bytes: PodSite.nameBytes).only("a name of a-z, 0-9 and -", where: PodSite.isName)
     }
 }

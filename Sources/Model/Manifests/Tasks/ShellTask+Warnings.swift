@@ -3,6 +3,8 @@
 package import Vocabulary
 
 extension JobSpec {
+    private static let variableNoteLimit = 10
+
     /// The notes on those fields of the task that differ from `former`.
     ///
     /// What they point out is often intended, so they are given once, when the field is saved.
@@ -12,7 +14,7 @@ extension JobSpec {
         let known = former?.task.program?.environment ?? [:]
         let variables = (task.program?.environment ?? [:]).filter { known[$0] != $1 }
         let variableNotes = variables.sorted { $0.key < $1.key }.compactMap(ShellTask.note)
-        return (isSameCommand ? [] : shellWarnings) + variableNotes.prefix(10)
+        return (isSameCommand ? [] : shellWarnings) + variableNotes.prefix(Self.variableNoteLimit)
     }
 
     /// Warnings that the shell may hide a failure, shown only on saving since that is often

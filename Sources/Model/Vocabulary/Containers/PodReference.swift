@@ -16,7 +16,8 @@ package struct PodReference: Equatable, Sendable {
 
     /// Names the Pod that `run` creates; the name is valid as a host name.
     package init(site: PodSite, job: String, run: RunID) {
-        let words = job.prefix(36).split { !$0.isLetter && !$0.isNumber }.map(String.init)
+        let room = PodSite.nameBytes - "-".count - RunID.length
+        let words = job.prefix(room).split { !$0.isLetter && !$0.isNumber }.map(String.init)
         self.init(site: site, name: (words + [run.text.lowercased()]).joined(separator: "-"))
     }
 }

@@ -4,6 +4,8 @@
 package struct PodSite: Hashable, Sendable, CustomStringConvertible {
     /// The default name of both a cluster and a namespace.
     package static let defaultName = "default"
+    /// The longest RFC 1123 label.
+    package static let nameBytes = 63
 
     package var cluster = defaultName
     package var namespace = defaultName
@@ -22,7 +24,7 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether `text` is a lower-case RFC 1123 label.
     package static func isName(_ text: String) -> Bool {
-        (1...63).contains(text.utf8.count) && text.first != "-" && text.last != "-"
+        (1...nameBytes).contains(text.utf8.count) && text.first != "-" && text.last != "-"
             && text.utf8.allSatisfy("abcdefghijklmnopqrstuvwxyz0123456789-".utf8.contains)
     }
 }

@@ -69,6 +69,8 @@ package struct HookSpec: Hashable, Sendable {
 ///
 /// - SeeAlso: RFC 6901.
 package struct HookSelector: Hashable, Comparable, Sendable {
+    package static let byteLimit = 200
+
     package let text: String
 
     /// `nil` if `text` is neither a pointer nor the name of a header.
@@ -76,7 +78,7 @@ package struct HookSelector: Hashable, Comparable, Sendable {
         let isName =
             !text.isEmpty
             && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
-        guard text.utf8.count <= 200, isName || text.hasPrefix("/") else { return nil }
+        guard text.utf8.count <= Self.byteLimit, isName || text.hasPrefix("/") else { return nil }
         self.text = text
     }
 
