@@ -33,9 +33,8 @@ extension [Schedule] {
     ///
     /// - Complexity: O(fire times of all but the most frequent schedule).
     func countDistinct(in range: Range<Instant>) -> Int {
-        let ranked = map { (schedule: $0, count: $0.count(in: range)) }.sorted {
-            $0.count > $1.count
-        }
+        let ranked = map { (schedule: $0, count: $0.count(in: range)) }
+            .sorted { $0.count > $1.count }
         var total = ranked.first?.count ?? 0
         for index in ranked.indices.dropFirst() {
             total += ranked[index].schedule.fires(in: range).count { fire in

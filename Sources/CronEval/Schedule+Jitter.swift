@@ -138,19 +138,14 @@ extension Schedule {
 
     /// The delay periods, oldest first; one covers all time if the jitter was never edited.
     private var periods: [DelayPeriod] {
-        if let all = restriction?.value.periods, !all.isEmpty {
-            all
-        } else {
-            [DelayPeriod(delay: delay)]
-        }
+        restriction?.value.periods.nonEmpty ?? [DelayPeriod(delay: delay)]
     }
 
     private var withoutJitter: Self { delayed(by: .zero) }
 
-    // The first fire time after `instant`.
-    //
-    // After jitter is shortened, the fire times of two periods may interleave, so all are checked.
-
+    /// The first fire time after `instant`.
+    ///
+    /// After jitter is shortened, the fire times of two periods may interleave, so all are checked.
     func nextInPeriods(after instant: Instant) -> Instant? {
         let times = withoutJitter
         return periods.compactMap { period in

@@ -18,8 +18,8 @@ extension Timing {
         case .at: return self
         case .fields(let pattern):
             guard let cycle = pattern.cycle else { return self }
-            let wall = start.unixSeconds + Int64(zone.offsetInSeconds(at: start))
-            return .fields(pattern.repeating(cycle, from: wall.floorDivided(by: 86_400)))
+            let day = zone.wall(at: start).floorDivided(by: 86_400)
+            return .fields(pattern.repeating(cycle, from: day))
         }
     }
 }
@@ -99,7 +99,7 @@ extension CalendarRule {
     /// Applies the calendar to one fire time, which is kept, moved to another day, or dropped.
     private func adjust(_ instant: Instant, of schedule: Schedule) -> Instant? {
         let zone = schedule.clock.zone
-        let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
+        let wall = zone.wall(at: instant)
         let day = wall.floorDivided(by: 86_400)
         if allowed.contains(day) { return instant }
         guard let shift else { return nil }

@@ -15,8 +15,7 @@ package enum CalendarMatch: Equatable, Sendable {
 extension DayCalendar {
     /// Where `instant` falls as seen in `zone`.
     package func match(at instant: Instant, in zone: TimeZoneRules) -> CalendarMatch {
-        let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
-        let date = CivilDate(daysSinceEpoch: wall.floorDivided(by: 86_400))
+        let date = CivilDate(daysSinceEpoch: zone.wall(at: instant).floorDivided(by: 86_400))
         if days.contains(date) { return .day(date) }
         let period = periods.first { $0.seconds(in: zone).contains(instant.unixSeconds) }
         return period.map { .period($0) } ?? .outside(date)

@@ -112,7 +112,7 @@ package struct EventClassifier {
         var members: [String: Value] = [:]
         for (name, events) in [("include", included), ("exclude", excluded)] where !events.isEmpty {
             let texts = Set(events.flatMap { entries(of: $0, through: last) }.map(\.description))
-            members[name] = .array(texts.sorted().map { .string($0) })
+            members[name] = .of(texts.sorted())
         }
         return members
     }

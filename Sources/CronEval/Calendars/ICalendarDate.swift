@@ -42,6 +42,7 @@ enum ICalendarDuration {
         guard rest.popFirst().map({ $0 & 0xDF }) == UInt8(ascii: "P"), !rest.isEmpty else {
             return nil
         }
+        // The units that may still follow, with their seconds; `& 0xDF` makes a letter a capital.
         var units = Array(zip("WD".utf8, [7 * 86_400, 86_400]))
         var seconds: Int64 = 0
         var isTime = false
@@ -53,14 +54,13 @@ enum ICalendarDuration {
                 continue
             }
             let digits = rest.prefix { $0.isDigit }
+            rest = rest[digits.endIndex...]
             guard (1...9).contains(digits.count), let number = digits.decimal,
-                digits.endIndex < rest.endIndex,
-                let unit = units.firstIndex(where: { name, _ in name == rest[digits.endIndex] & 0xDF
-                })
+                let letter = rest.popFirst(),
+                let unit = units.firstIndex(where: { name, _ in name == letter & 0xDF })
             else { return nil }
             seconds += Int64(number * units[unit].1)
             units.removeFirst(unit + 1)
-            rest = rest[(digits.endIndex + 1)...]
         }
         return seconds % 86_400 == 0 ? seconds / 86_400 : nil
     }

@@ -214,7 +214,7 @@ struct ICalendarExpansion {
                 return nil
             case .rule(let rule, let remarks):
                 for note in remarks { notes.add(note.kind, line: property.line, note.text) }
-                if rule.until.map({ $0 >= start }) ?? true { endsBeforeStart = false }
+                if rule.until.isNil(orAtLeast: start) { endsBeforeStart = false }
                 var scan = ICalendarScan(rule, from: start, length: length, budget: budget)
                 starts.formUnion(try scan.days())
             }

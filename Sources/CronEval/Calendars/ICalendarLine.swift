@@ -50,12 +50,8 @@ struct ICalendarProperty {
 
     /// - Returns: `nil` if the line does not begin with a property name.
     init?(_ line: ICalendarLines.Line) {
-        let end =
-            line.bytes.firstIndex { !$0.isLetter && !$0.isDigit && $0 != UInt8(ascii: "-") }
-            ?? line.bytes.endIndex
-        guard end > 0, end < line.bytes.endIndex, ":;".utf8.contains(line.bytes[end]) else {
-            return nil
-        }
+        let end = line.bytes.firstIndex { !$0.isLetter && !$0.isDigit && $0 != UInt8(ascii: "-") }
+        guard let end, end > 0, ":;".utf8.contains(line.bytes[end]) else { return nil }
         self.line = line.number
         name = line.bytes[..<end].uppercased
         rest = line.bytes[end...]

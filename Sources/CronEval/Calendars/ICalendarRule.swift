@@ -25,8 +25,7 @@ struct ICalendarPositions: Equatable, Sendable {
     /// Whether the set has the position that is `position` from the start and `fromEnd` from the
     /// end.
     func contains(_ position: Int, fromEnd: Int) -> Bool {
-        guard !bits.isEmpty else { return false }
-        return hasBit(position) || hasBit(Self.half + fromEnd)
+        !isEmpty && (hasBit(position) || hasBit(Self.half + fromEnd))
     }
 
     private func hasBit(_ bit: Int) -> Bool { bits[bit / 64] >> UInt64(bit % 64) & 1 == 1 }

@@ -72,9 +72,8 @@ struct ICalendarScan {
             ? max(startDay, ICalendarExpansion.bounds.lowerBound - length) : startDay
         let day = rule.frequency == .weekly ? earliest - 6 : earliest
         let date = CivilDate(daysSinceEpoch: day)
-        return Month(
-            index: Int64(date.year * 12 + (rule.frequency == .yearly ? 0 : date.month - 1))
-        )
+        let monthOfYear = rule.frequency == .yearly ? 0 : date.month - 1
+        return Month(index: Int64(date.year * 12 + monthOfYear))
     }
 
     /// The next month that the interval selects, or `nil` if it selects `month` itself.

@@ -35,7 +35,7 @@ private struct MomentScanner {
     mutating func scan() -> Moment? {
         if rest.allSatisfy(\.isDigit) {
             guard (1...12).contains(rest.count) else { return nil }
-            return .absolute(rest.reduce(0) { $0 * 10 + Int64($1 - 0x30) })
+            return rest.decimal.map { .absolute(Int64($0)) }
         }
         guard let year = number(digits: 4), rest.accept("-"), let month = number(digits: 2),
             rest.accept("-"), let day = number(digits: 2), rest.accept("T"),

@@ -6,7 +6,7 @@ extension Schedule {
     /// The schedule's ``warnings`` and other likely mistakes, without duplicates.
     package var notes: [Reason] {
         let bounds = restriction?.value.bounds ?? ScheduleBounds()
-        let likelyMistakes = (alternatives.isEmpty ? [self] : alternatives).flatMap {
+        let likelyMistakes = (alternatives.nonEmpty ?? [self]).flatMap {
             $0.likelyMistakes(within: bounds)
         }
         return (warnings.map(\.reason) + likelyMistakes).withoutDuplicates
@@ -52,11 +52,12 @@ extension Schedule {
             $0 != "every"
         }
         let sizes = zip(ScheduleField.allCases, [60, 60, 24, 31, 12])
-        return zip(texts, sizes.dropFirst(texts.count == 5 ? 1 : 0)).compactMap { text, field in
+        return zip(texts, sizes.dropFirst(texts.count == 5 ? 1 : 0)).compactMap { text, sized in
+            let (field, size) = sized
             guard text.hasPrefix("*/") || text.hasPrefix("0/"), let step = Int(text.dropFirst(2)),
-                step < field.1, !field.1.isMultiple(of: step)
+                step < size, !size.isMultiple(of: step)
             else { return nil }
-            return Reasons.schedules.unevenStep(step, field.0.displayName)
+            return Reasons.schedules.unevenStep(step, field.displayName)
         }
     }
 }

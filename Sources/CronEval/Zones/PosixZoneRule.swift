@@ -70,10 +70,8 @@ struct PosixZoneRule: Sendable {
 
     /// The changes after the UTC second `time`, from 1970 at the earliest, to the end of 2200.
     func changes(after time: Int64) -> [(time: Int64, offset: Int64)] {
-        guard let transitions else {
-            // Without daylight saving time, the offset never changes again.
-            return []
-        }
+        // Without daylight saving time, the offset never changes again.
+        guard let transitions else { return [] }
         var changes: [(time: Int64, offset: Int64)] = []
         for year in 1970...2200 {
             let summer = (transitions.toSummer.wall(in: year) - standardOffset, summerOffset)

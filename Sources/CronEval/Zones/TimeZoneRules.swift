@@ -97,6 +97,11 @@ package struct TimeZoneRules: Sendable {
         return Int(table.segments[segmentIndex(at: instant.unixSeconds)].offset)
     }
 
+    /// The local time at `instant`, in seconds since 1970.
+    func wall(at instant: Instant) -> Int64 {
+        instant.unixSeconds + Int64(offsetInSeconds(at: instant))
+    }
+
     /// The next change of the offset after `instant`, or `nil` if none is known.
     package func firstChange(after instant: Instant) -> ZoneChange? {
         let index = segmentIndex(at: instant.unixSeconds) + 1

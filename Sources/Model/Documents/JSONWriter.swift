@@ -58,7 +58,7 @@ struct JSONWriter {
 
     private mutating func startLine() {
         guard isPretty else { return }
-        bytes.append(UInt8(ascii: "\n"))
+        put("\n")
         bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: depth * 2))
     }
 
@@ -76,7 +76,7 @@ struct JSONWriter {
     /// - SeeAlso: RFC 8259, section 7.
     private mutating func quote(_ text: String) {
         var text = text
-        bytes.append(UInt8(ascii: "\""))
+        put("\"")
         text.withUTF8 { plain in
             var start = 0
             // Copies the bytes between escapes in bulk; most strings need no escape at all.
@@ -87,7 +87,7 @@ struct JSONWriter {
             }
             unsafe bytes.append(contentsOf: plain.extracting(start...))
         }
-        bytes.append(UInt8(ascii: "\""))
+        put("\"")
     }
 
     private static func needsEscape(_ byte: UInt8) -> Bool {

@@ -32,7 +32,7 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
     package func text(_ key: Key) -> String { self[key]?.string ?? "" }
 
     /// The text of the member called `key`, unless it is missing or empty.
-    package func nonEmptyText(_ key: Key) -> String? { text(key).isEmpty ? nil : text(key) }
+    package func nonEmptyText(_ key: Key) -> String? { text(key).nonEmpty }
 
     /// The items of the member called `key`, or none.
     package func items(_ key: Key) -> [Vocabulary.Value] { self[key]?.array ?? [] }

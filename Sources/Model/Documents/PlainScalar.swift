@@ -37,13 +37,13 @@ enum PlainScalar: Equatable {
 
     private static func whole(_ digits: Substring, radix: Int) -> Self? {
         guard !digits.isEmpty,
-            digits.allSatisfy({ $0.isASCII && ($0.hexDigitValue ?? 99) < radix })
+            digits.allSatisfy({ $0.isASCII && ($0.hexDigitValue ?? .max) < radix })
         else { return nil }
         return Int64(digits, radix: radix).map { .value(.integer($0)) } ?? .tooBig
     }
 
     private static func decimal(_ unsigned: Substring, in text: String) -> Self? {
-        let head = unsigned.prefix { isDigit($0) }
+        let head = unsigned.prefix(while: isDigit)
         var rest = unsigned[head.endIndex...]
         guard head.count <= 1 || head.first != "0" else { return nil }
         if rest.isEmpty {
@@ -52,7 +52,7 @@ enum PlainScalar: Equatable {
         }
         var fraction: Substring = ""
         if rest.first == "." {
-            fraction = rest.dropFirst().prefix { isDigit($0) }
+            fraction = rest.dropFirst().prefix(while: isDigit)
             rest = rest[fraction.endIndex...]
         }
         guard !head.isEmpty || !fraction.isEmpty else { return nil }
@@ -60,7 +60,7 @@ enum PlainScalar: Equatable {
             rest = rest.dropFirst()
             if rest.first == "+" || rest.first == "-" { rest = rest.dropFirst() }
             guard !rest.isEmpty else { return nil }
-            rest = rest.drop { isDigit($0) }
+            rest = rest.drop(while: isDigit)
         }
         guard rest.isEmpty else { return nil }
         guard let number = Double(text), number.isFinite else { return .tooBig }

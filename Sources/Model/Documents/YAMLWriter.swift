@@ -84,9 +84,7 @@ struct YAMLWriter {
             let first = text.unicodeScalars.first, let last = text.unicodeScalars.last
         else { return false }
         let opensPlain =
-            first.properties.isAlphabetic
-            || "0123456789/._+($".unicodeScalars
-                .contains(first)
+            first.properties.isAlphabetic || "0123456789/._+($".unicodeScalars.contains(first)
         return opensPlain && last != ":" && last != " " && !text.utf8.contains(": ".utf8)
             && !text.utf8.contains(" #".utf8) && !text.hasPrefix("...")
             && text.unicodeScalars.allSatisfy { $0 == " " || isVisible($0) }

@@ -69,11 +69,8 @@ extension Format<[String]> {
 
     /// One string or a list of strings; it is always encoded as a list.
     package static func oneOrMore(count: Int, bytes: Int) -> Self {
-        strings(count: count, bytes: bytes).or(.text(bytes: bytes)) {
-            $0.array == nil
-        } expand: {
-            [$0]
-        }
+        strings(count: count, bytes: bytes)
+            .or(.text(bytes: bytes), where: { $0.array == nil }, expand: { [$0] })
     }
 }
 

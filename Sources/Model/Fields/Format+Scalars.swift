@@ -80,11 +80,8 @@ extension Format where Content: CaseIterable & RawRepresentable<String> & Sendab
     /// One of the enum's raw values; `advice` builds an error's suggestion from them.
     package static func enumeration(advice: ([String]) -> String) -> Self {
         let names = Content.allCases.map(\.rawValue)
-        return parsed(.word(names), advice: advice(names)) {
-            Content(rawValue: $0)
-        } text: {
-            $0.rawValue
-        }
+        let parse: @Sendable (String) -> Content? = { Content(rawValue: $0) }
+        return parsed(.word(names), advice: advice(names), parse: parse, text: { $0.rawValue })
     }
 }
 
@@ -146,11 +143,7 @@ extension Format<Instant> {
 extension Format<Value> {
     /// Any value, passed through unchanged.
     package static var data: Format<Value> {
-        Self(.data) { value, _ in
-            value
-        } write: {
-            $0
-        }
+        Self(.data, read: { value, _ in value }, write: { $0 })
     }
 }
 

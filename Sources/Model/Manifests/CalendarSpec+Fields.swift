@@ -127,9 +127,8 @@ extension Format {
     ) -> Self where Content == [Entry] {
         // The count is checked below, with a message that explains which entries count.
         let texts = Format<[String]>.strings(count: .max, bytes: Limits.calendarEntryBytes)
-        return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: capacity)) {
-            value,
-            location in
+        let shape = Shape.list(of: .text(bytes: Limits.calendarEntryBytes), count: capacity)
+        return Self(shape) { value, location in
             guard let valid = texts.read(value, location).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
             guard location.require(valid.count <= capacity, tooMany) else { return nil }

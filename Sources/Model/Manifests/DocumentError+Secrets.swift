@@ -22,11 +22,8 @@ extension DocumentError {
         guard lines.indices.contains(line - 1), quotesAValue else { return self }
         // A value may be on the line below its key, and an excerpt extends to the end of the line.
         let near = lines[..<line].reversed().lazy
-            .map {
-                String(decoding: $0, as: UTF8.self).filter {
-                    !$0.isWhitespace && !"\"'".contains($0)
-                }
-            }
+            .map { String(decoding: $0, as: UTF8.self) }
+            .map { $0.filter { !$0.isWhitespace && !"\"'".contains($0) } }
             .filter { !$0.isEmpty && !$0.hasPrefix("#") }
         let above = near.dropFirst().first ?? ""
         let isSecret = Self.secretFields.contains { name in

@@ -54,6 +54,9 @@ package struct Manifest: Equatable, Sendable {
         Subject.allCases.map { Shape.Variant(word: $0.kindName, fields: $0.fields) }
     )
 
+    /// The maximum total JSON size of the manifests of one apply, which form one request body.
+    package static let applyBytes = 4 << 20
+
     package let subject: Subject
     /// The name; only a tenant's manifest may omit it.
     package let name: String?

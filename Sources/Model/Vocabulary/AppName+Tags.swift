@@ -15,7 +15,7 @@ extension AppName {
             self.init(String(qualified[colon...].dropFirst()), in: String(qualified[..<colon]))
         } else {
             guard Int(value) != nil || Instant(rfc3339: value) != nil else { return nil }
-            self.init(String(qualified), in: "default")
+            self.init(String(qualified), in: ObjectKey.defaultTenant)
         }
         guard tag == self.tag || tag == goneTag else { return nil }
     }

@@ -123,11 +123,11 @@ struct BytePatternReader {
         throw validationError("invalid repeat count; write counts such as {3}, {2,} or {2,5}")
     }
 
-    /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.
+    /// Parses a repeat count, capped at the step limit, which already makes a pattern too long.
     private mutating func number() -> Int? {
         var value: Int?
-        while let next, ByteSet.digits.contains(next) {
-            value = min(1_000, (value ?? 0) * 10 + Int(next - 0x30))
+        while let next, next.isDigit {
+            value = min(BytePattern.stepLimit, (value ?? 0) * 10 + Int(next - 0x30))
             position += 1
         }
         return value

@@ -133,7 +133,7 @@ package struct Eligibility: Equatable, Sendable {
 
         fileprivate var isZoned: Bool { zone != nil }
 
-        package init(of spec: JobSpec, in tenant: String = "default") {
+        package init(of spec: JobSpec, in tenant: String = ObjectKey.defaultTenant) {
             let need = WorkerRequirement(of: spec.task, in: tenant)
             self.tenant = tenant
             app = need?.app
@@ -213,7 +213,7 @@ package struct Eligibility: Equatable, Sendable {
     package static func order(
         of members: [Candidate],
         for spec: JobSpec,
-        tenant: String = "default",
+        tenant: String = ObjectKey.defaultTenant,
         in shard: VirtualShard,
         _ context: RouteContext? = nil
     ) -> [(name: NodeName, obstacle: Ineligibility?)] {

@@ -14,3 +14,15 @@ extension Sequence where Element: Hashable {
         return filter { seen.insert($0).inserted }
     }
 }
+
+extension Collection {
+    /// The collection, or `nil` if it is empty.
+    package var nonEmpty: Self? { isEmpty ? nil : self }
+}
+
+extension Array {
+    /// Consecutive slices of at most `size` elements, which keep their indices.
+    package func slices(ofAtMost size: Int) -> [ArraySlice<Element>] {
+        stride(from: 0, to: count, by: size).map { self[$0...].prefix(size) }
+    }
+}

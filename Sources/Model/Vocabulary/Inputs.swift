@@ -198,9 +198,8 @@ extension JobSpec {
     /// Whether the job uses a template name where release 0.3.0 cannot fill it.
     package var hasNewerNames: Bool {
         fillsNames || taskTemplates.flatMap(\.runVariables).contains(where: \.isLocalTime)
-            || inputTemplates.filter(\.isInMessage).flatMap(\.template.runVariables).contains(
-                where: \.isNewInMessages
-            )
+            || inputTemplates.filter(\.isInMessage).flatMap(\.template.runVariables)
+                .contains(where: \.isNewInMessages)
     }
 
     /// The inputs that the job's templates and `shards` refer to.
@@ -265,9 +264,8 @@ extension JobSpec {
         return alerts != JobAlerts() || task.process?.failurePattern != nil
             || directory?.hasPrefix(ShellTask.home + "/") == true
             || flow.parameters.contains { name, parameter in
-                ([parameter.defaultValue] + flow.scheduleParameters.map { $0[name] }).contains(
-                    where: parameter.isScheduledDay
-                )
+                parameter.isScheduledDay(parameter.defaultValue)
+                    || flow.scheduleParameters.contains { parameter.isScheduledDay($0[name]) }
             }
     }
 

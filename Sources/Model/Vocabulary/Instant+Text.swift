@@ -74,7 +74,7 @@ private struct DigitScanner {
     mutating func number(digits: Int) -> Int? {
         var value = 0
         for _ in 0..<digits {
-            guard let digit = rest.first, (0x30...0x39).contains(digit) else { return nil }
+            guard let digit = rest.first, digit.isDigit else { return nil }
             value = value * 10 + Int(digit - 0x30)
             rest.removeFirst()
         }

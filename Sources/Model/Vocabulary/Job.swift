@@ -74,6 +74,13 @@ package struct Era: Hashable, Sendable {
 
 /// The user-written definition of a job.
 package struct JobSpec: Hashable, Sendable {
+    /// The size limits for user-written fields.
+    package enum Limits {
+        package static let descriptionBytes = 4_096
+        package static let ownerBytes = 256
+        package static let labelBytes = 128
+    }
+
     package static let eraLimit = 8
 
     package var description = ""

@@ -4,8 +4,8 @@ extension Problem {
     /// Creates the refusal of an invalid document, which is located at `pointer` in the request.
     package init(_ errors: FieldErrors, pointer: String = "#/spec") {
         let rebased = errors.errors.map { fieldError in
-            let start = fieldError.pointer.hasPrefix("#/spec") ? 6 : 1
-            let rest = fieldError.pointer.dropFirst(start)
+            let root = fieldError.pointer.hasPrefix("#/spec") ? "#/spec" : "#"
+            let rest = fieldError.pointer.dropFirst(root.count)
             return FieldError(pointer: pointer + rest, fieldError.reason)
         }
         let isSchedule = errors.errors.allSatisfy { $0.pointer.hasSuffix("/schedule") }

@@ -86,14 +86,7 @@ extension Cause {
     }
 
     /// Whether this is an additional attempt under the job's retry or node loss policy.
-    package var isFurtherAttempt: Bool {
-        switch self {
-        case .retry, .nodeLoss: true
-        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .shard, .timer,
-            .webhook:
-            false
-        }
-    }
+    package var isFurtherAttempt: Bool { previousRun != nil }
 
     package var isBackfill: Bool { if case .backfill = self { true } else { false } }
     package var timer: TimerKey? { if case .timer(let key) = self { key } else { nil } }

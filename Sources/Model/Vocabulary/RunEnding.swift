@@ -76,15 +76,13 @@ extension RunEnding {
     /// Whether a planned stop of its worker ended the run, which may have done part of its work.
     ///
     /// Other `returned` runs are postponed, have not begun, or continue in their Pod.
-    package var isInterruption: Bool { reason?.codes.first == Reasons.endings.workerStopped.code }
+    package var isInterruption: Bool { begins(with: Reasons.endings.workerStopped.code) }
 
     /// Whether the run was `returned` because its handler asked to be run again later.
-    package var isPostponement: Bool { reason?.codes.first == Reasons.endings.postponed.code }
+    package var isPostponement: Bool { begins(with: Reasons.endings.postponed.code) }
 
     /// Whether the handler has stopped at `once`, because an earlier attempt has committed.
-    package var isCommittedEarlier: Bool {
-        reason?.codes.first == Reasons.endings.committedEarlier.code
-    }
+    package var isCommittedEarlier: Bool { begins(with: Reasons.endings.committedEarlier.code) }
 
     /// Whether Rota stopped the task, because the store or its node was away, and saw it stop.
     package var isStoppedInOutage: Bool { has(Reasons.endings.stoppedByRota.code) }
@@ -97,10 +95,9 @@ extension RunEnding {
         has(Reasons.endings.leftoverEnded.code) || has(Reasons.endings.leftoversEnded.code)
     }
 
-    private func has(_ code: String) -> Bool { details?.reason.codes.contains(code) == true }
-
     /// Whether the worker's build could not read the run's payload, and so has not acted on it.
-    package var isPayloadUnreadable: Bool {
-        reason?.codes.first == Reasons.endings.payloadUnreadable.code
-    }
+    package var isPayloadUnreadable: Bool { begins(with: Reasons.endings.payloadUnreadable.code) }
+
+    private func begins(with code: String) -> Bool { reason?.codes.first == code }
+    private func has(_ code: String) -> Bool { details?.reason.codes.contains(code) == true }
 }

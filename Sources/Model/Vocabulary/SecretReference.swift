@@ -21,10 +21,7 @@ package enum SecretReference: Hashable, Sendable {
     }
 
     /// The name of the tenant's secret; `nil` for a file.
-    package var storedName: String? {
-        guard case .stored(let name) = self else { return nil }
-        return name
-    }
+    package var storedName: String? { if case .stored(let name) = self { name } else { nil } }
 
     /// Whether `text` begins like a reference, valid or not.
     package static func isIndicated(by text: String) -> Bool {

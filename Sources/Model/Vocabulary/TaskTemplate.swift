@@ -99,10 +99,9 @@ package struct TaskTemplate: Hashable, Sendable {
         } else if name.hasPrefix(Self.secretPrefix), name.count > Self.secretPrefix.count {
             pieces.append(.secret(String(name.dropFirst(Self.secretPrefix.count))))
         } else {
-            let known = (Array(runVariables) + extraNames).map {
-                "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}"
-            }
-            .joined(separator: ", ")
+            let known = (Array(runVariables) + extraNames)
+                .map { $0.hasSuffix(".") ? "{{\($0)NAME}}" : "{{\($0)}}" }
+                .joined(separator: ", ")
             let shown = String(name.unicodeScalars.prefix(String.quotedLength))
             throw ValidationError(
                 detail: "{{\(shown)}} is not a known placeholder; write one of \(known), "
@@ -113,11 +112,7 @@ package struct TaskTemplate: Hashable, Sendable {
 
     /// The names of the secrets that the template uses.
     package var secrets: Set<String> {
-        Set(
-            pieces.compactMap {
-                if case .secret(let name) = $0.bare { name } else { nil }
-            }
-        )
+        Set(pieces.compactMap { if case .secret(let name) = $0.bare { name } else { nil } })
     }
 
     /// The secret with which the template begins, and the template of all that follows it.

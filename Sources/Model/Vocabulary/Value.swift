@@ -25,15 +25,9 @@ package enum Value: Hashable, Sendable {
         }
     }
 
-    package var string: String? {
-        guard case .string(let text) = self else { return nil }
-        return text
-    }
+    package var string: String? { if case .string(let text) = self { text } else { nil } }
 
-    package var integer: Int64? {
-        guard case .integer(let number) = self else { return nil }
-        return number
-    }
+    package var integer: Int64? { if case .integer(let number) = self { number } else { nil } }
 
     /// The nearest `Double` to a number that was not written as a whole one.
     package var fraction: Double? {
@@ -42,19 +36,12 @@ package enum Value: Hashable, Sendable {
         return number
     }
 
-    package var bool: Bool? {
-        guard case .bool(let flag) = self else { return nil }
-        return flag
-    }
+    package var bool: Bool? { if case .bool(let flag) = self { flag } else { nil } }
 
-    package var array: [Value]? {
-        guard case .array(let items) = self else { return nil }
-        return items
-    }
+    package var array: [Value]? { if case .array(let items) = self { items } else { nil } }
 
     package var object: [String: Value]? {
-        guard case .object(let fields) = self else { return nil }
-        return fields
+        if case .object(let fields) = self { fields } else { nil }
     }
 
     /// The field called `name`, or `nil` if this is not an object or lacks that field.

@@ -23,7 +23,7 @@ package struct AppName: Hashable, Sendable {
     /// A node whose last worker has gone has this tag for a day; its value says when.
     package var goneTag: String { "gone." + qualified }
 
-    private var qualified: String { tenant == "default" ? name : "\(tenant):\(name)" }
+    private var qualified: String { tenant == ObjectKey.defaultTenant ? name : "\(tenant):\(name)" }
 }
 
 /// Which workers can run a job.

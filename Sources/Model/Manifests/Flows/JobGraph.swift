@@ -83,9 +83,7 @@ package struct JobGraph: Sendable {
 
     private func pathToRoot(from name: String) -> [String] {
         guard chainRoots[name] != name, let next = members[name]?.job.spec.flow.after.keys.min()
-        else {
-            return [name]
-        }
+        else { return [name] }
         return [name] + pathToRoot(from: next)
     }
 

@@ -26,10 +26,10 @@ extension HookSpec {
     private func warnings(aboutConditionOn part: HookSelector) -> [Reason] {
         let texts = Reasons.warnings
         let (values, patterns) = (only[part] ?? [], onlyMatching[part] ?? [])
-        var found =
-            part.intendedPointer.map {
-                [texts.hookPartNotPointer(part.text.forDisplay, $0.forDisplay)]
-            } ?? []
+        var found: [Reason] = []
+        if let pointer = part.intendedPointer {
+            found.append(texts.hookPartNotPointer(part.text.forDisplay, pointer.forDisplay))
+        }
         for value in values where value.contains("*") {
             found.append(texts.hookValueNotPattern(value.forDisplay))
         }

@@ -37,9 +37,8 @@ package enum JobDocument {
         guard stored[ScheduleRules.name(of: \.bounds.first)] != nil,
             JobSpec(lenient: stored).lacksAnchor
         else { return stored }
-        return stored.with([
-            ScheduleRules.name(of: \.bounds.anchor): .string(ScheduleBounds.Anchor.epoch.rawValue)
-        ])
+        let epoch = ScheduleBounds.Anchor.epoch.rawValue
+        return stored.with([ScheduleRules.name(of: \.bounds.anchor): .string(epoch)])
     }
 
     /// The canonical bytes of a job, as ``ObjectRecord/body`` holds them: equal jobs, equal bytes.
@@ -66,9 +65,8 @@ package enum JobDocument {
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [FieldError])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
         let context = DecodingContext()
-        return Job.format.read(value, DocumentLocation("#", in: context)).map {
-            ($0, context.errors)
-        }
+        let job = Job.format.read(value, DocumentLocation("#", in: context))
+        return job.map { ($0, context.errors) }
     }
 
     /// Returns `bytes` with the pauses and past schedules (eras) of `job`; other fields stay, even

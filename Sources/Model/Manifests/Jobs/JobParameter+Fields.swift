@@ -107,9 +107,8 @@ extension Format<[String: JobParameter]> {
                 let written = member == .null ? nil : parameter.read(member, location[name])
                 parameters[name] = written ?? JobParameter()
             }
-            if parameters.values.count(where: { $0.kind == .multiline })
-                > JobParameter.multilineLimit
-            {
+            let multiline = parameters.values.count { $0.kind == .multiline }
+            if multiline > JobParameter.multilineLimit {
                 location.report(Reasons.jobs.tooManyMultiline(JobParameter.multilineLimit))
             }
             return parameters

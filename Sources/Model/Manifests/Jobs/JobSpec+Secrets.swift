@@ -21,7 +21,7 @@ extension Format<[String: SecretReference]> {
                 }
         }
         let path = Shape.phrase(forms: ["secret:NAME", "file:PATH"], pattern: "^(secret:|file:/)")
-        return texts.described(as: .map(of: path, count: Limits.secrets)).converted { texts, _ in
+        return texts.described(as: .map(of: path, count: Limits.secrets)).mapped { texts in
             texts.compactMapValues(SecretReference.init(text:))
         } back: {
             $0.mapValues(\.text)

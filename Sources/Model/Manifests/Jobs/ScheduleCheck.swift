@@ -90,9 +90,8 @@ enum ScheduleCheck {
         _ members: MappingMembers<ScheduleRules>
     ) {
         if rules.calendar?.shift != nil, body.hasPrefix("@every") {
-            members.location(of: \.calendar)[CalendarUse.name(of: \.shift)].report(
-                Reasons.jobs.shiftWithoutDays()
-            )
+            let location = members.location(of: \.calendar)[CalendarUse.name(of: \.shift)]
+            location.report(Reasons.jobs.shiftWithoutDays())
         }
         if rules.clockChanges != .standard,
             let word = ["@every", "@at"].first(where: body.hasPrefix)
@@ -118,10 +117,7 @@ enum ScheduleCheck {
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)
-            location.report(
-                error.reason,
-                span: error.length > 0 ? start..<start + error.length : nil
-            )
+            location.report(error.reason, span: (start..<start + error.length).nonEmpty)
         }
     }
 }

@@ -52,8 +52,7 @@ extension HookSpec: Document {
         Field(
             "secret",
             \.secret,
-            .objectName(advice: "the name of a secret, as in rota secret list")
-                .described(as: .scalar(bytes: 127)),
+            secretName,
             help: "The name of the tenant's secret that signs requests, or that is their token.",
             example: "github-hook"
         )
@@ -61,8 +60,7 @@ extension HookSpec: Document {
         Field(
             "previous_secret",
             \.previousSecret,
-            .objectName(advice: "the name of a secret, as in rota secret list")
-                .described(as: .scalar(bytes: 127)),
+            secretName,
             help: "The name of a second secret that is accepted while you change the secret.",
             example: "github-hook-old"
         ),
@@ -134,6 +132,10 @@ extension HookSpec: Document {
             example: false
         ),
     ])
+
+    private static let secretName = Format<String>
+        .objectName(advice: "the name of a secret, as in rota secret list")
+        .described(as: .scalar(bytes: ObjectKey.nameBytes))
 }
 
 extension Format<HookSelector> {
@@ -162,15 +164,12 @@ extension Format<[HookSelector: [String]]> {
             } shorten: {
                 $0.count == 1 ? $0.first : nil
             }
-        let texts = Format<[String: [String]]>.map(of: values, count: 16) {
-            name,
-            _ in
+        let texts = Format<[String: [String]]>.map(of: values, count: 16) { name, _ in
             HookSelector(name) == nil ? "write " + Format<HookSelector>.advice : nil
         }
-        return texts.converted { texts, _ in
-            Dictionary(texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }) {
-                $1
-            }
+        return texts.mapped { texts in
+            let pairs = texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }
+            return Dictionary(pairs) { $1 }
         } back: {
             Dictionary($0.map { ($0.text, $1) }) { $1 }
         }

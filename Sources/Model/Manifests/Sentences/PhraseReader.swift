@@ -32,7 +32,8 @@ enum PhraseReader {
 
 extension SentenceWords {
     fileprivate mutating func separator() -> [Phrase]? {
-        accept(", and", "and", ";") ? [.and] : accept(",") ? [.comma] : nil
+        if accept(", and", "and", ";") { return [.and] }
+        return accept(",") ? [.comma] : nil
     }
 
     /// Parses phrases such as "every other day" and "every second Monday".
@@ -120,12 +121,10 @@ extension SentenceWords {
             return counts.allSatisfy { $0 <= 1 } ? [.days(.dates(dates.map { $0 + "W" }))] : nil
         }
         let isDay = accept("day")
-        guard
-            !couldBeInterval
-                || !isDay
-                    && (counts[0] > 2 && (["", "at", ","].contains(next) || next.contains(":"))
-                        || next == "of" && rest.contains("month"))
-        else { return nil }
+        // "Every 15th at 9" and "every 2nd of the month" are dates nonetheless.
+        let endsPhrase = ["", "at", ","].contains(next) || next.contains(":")
+        let isDate = counts[0] > 2 && endsPhrase || next == "of" && rest.contains("month")
+        guard !couldBeInterval || !isDay && isDate else { return nil }
         return [.days(.dates(dates))]
     }
 
@@ -182,6 +181,11 @@ extension SentenceWords {
 // MARK: - Times
 
 extension SentenceWords {
+    private static let partsOfDay: [String: ClockTime.DayPeriod] = [
+        "am": .am, "morning": .am, "pm": .pm, "afternoon": .pm, "evening": .evening,
+        "night": .night,
+    ]
+
     /// Parses phrases such as "at 9 and 17:30" and "every evening at 6".
     fileprivate mutating func times() -> [Phrase]? {
         accept("on")
@@ -235,12 +239,7 @@ extension SentenceWords {
     private mutating func partOfDay() -> ClockTime.DayPeriod? {
         attempt { words in
             words.accept("in the", "at")
-            return words.take {
-                [
-                    "am": .am, "morning": .am, "pm": .pm, "afternoon": .pm, "evening": .evening,
-                    "night": .night,
-                ][$0]
-            }
+            return words.take { Self.partsOfDay[$0] }
         }
     }
 

@@ -57,10 +57,9 @@ extension MessageTask: Document {
     ])
     .requiring([\.channel, \.template])
     .checked { task, members in
-        guard let name = task.names.first(where: MessageTemplate.alertNames.contains) else {
-            return
+        if let name = task.names.first(where: MessageTemplate.alertNames.contains) {
+            members.report(\.template, Reasons.tasks.alertOnlyName(name))
         }
-        members.report(\.template, Reasons.tasks.alertOnlyName(name))
     }
 
     /// The task's format, which returns even an incomplete task, so that related job fields are

@@ -62,7 +62,9 @@ extension PodTask: Document {
             help: "How long the Pod of a failed run is kept for inspection. By default, it is not.",
             example: "1h"
         ),
-        environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),
+        environmentField(\.environment),
+        successField(\.successCodes, .successCodes),
+        skipField(\.skipCodes),
     ]
 
     private static let metadataFields: [Field<Self>] = [

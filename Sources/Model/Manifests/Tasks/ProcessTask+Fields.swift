@@ -59,11 +59,14 @@ extension ProgramTask where Self: Document {
         )
     }
 
-    static func successField(_ path: Field<Self>.Path<[Int]>) -> Field<Self> {
+    static func successField<Rule: Equatable & Sendable>(
+        _ path: Field<Self>.Path<Rule>,
+        _ format: Format<Rule>
+    ) -> Field<Self> {
         Field(
             "success",
             path,
-            .successCodes,
+            format,
             help: "The exit codes that count as success. If not given: 0.",
             example: [0, 2]
         )
@@ -71,15 +74,7 @@ extension ProgramTask where Self: Document {
     }
 
     static func successField(rule path: Field<Self>.Path<SuccessRule>) -> Field<Self> {
-        Field(
-            "success",
-            path,
-            .document,
-            help: "The exit codes that count as success. If not given: 0.",
-            example: [0, 2]
-        )
-        .known(as: "exit_codes", "success_codes")
-        .shortened(to: .field(SuccessRule.name(of: \.codes)))
+        successField(path, .document).shortened(to: .field(SuccessRule.name(of: \.codes)))
     }
 
     static func skipField(_ path: Field<Self>.Path<[Int]>) -> Field<Self> {
@@ -160,7 +155,7 @@ extension Format<[Int]> {
     }
 
     /// The format of successful exit codes, where `[0]` is the same as omitting the field.
-    fileprivate static var successCodes: Self {
+    static var successCodes: Self {
         exitCodes.inspected { value, location in
             if value == [] { location.report(Reasons.tasks.noSuccessfulExit()) }
         }

@@ -28,7 +28,7 @@ extension Format<[TaskFile]> {
                 location[file].report(Reasons.tasks.fileIsFolder(name.escapingInvisibles))
             }
         }
-        .converted { texts, _ in
+        .mapped { texts in
             texts.sorted { $0.key < $1.key }.map { TaskFile(name: $0.key, text: $0.value) }
         } back: { files in
             Dictionary(files.map { ($0.name, $0.text) }) { first, _ in first }

@@ -64,9 +64,9 @@ enum LegacyPauseText {
             part.catchesUp = label.hasSuffix(", catches up")
             return part
         }
-        let names = reason.split(separator: " ", maxSplits: 4).dropFirst(2).prefix(2).map(
-            String.init
-        )
+        // The app's name is the third or the fourth word of the reasons that Rota itself writes.
+        let words = reason.split(separator: " ", maxSplits: 4)
+        let names = words.dropFirst(2).prefix(2).map(String.init)
         let known =
             names.map(Pause.Part.ofApp) + names.map(Pause.Part.undeclared) + [.disabledByClient]
         part.owner = known.first { $0.reason == reason }?.owner ?? .user

@@ -81,7 +81,7 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The texts among its values, at any depth.
-    package var valueTexts: [String] { values.values.flatMap(\.allTexts) }
+    package var valueTexts: [String] { values.values.flatMap(\.allStrings) }
 }
 
 extension Reason: ReasonValue {
@@ -128,9 +128,5 @@ extension Value {
         case .array(let entries): .array(entries.map { $0.mappingTexts(change) })
         case .null, .bool, .integer, .number, .verbatim: self
         }
-    }
-
-    fileprivate var allTexts: [String] {
-        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allTexts)
     }
 }

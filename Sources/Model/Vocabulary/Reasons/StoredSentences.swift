@@ -18,9 +18,8 @@ package struct StoredSentences: Sendable {
     /// `formerly` has the wording that earlier releases stored, by reason code.
     package init(of catalogue: some Catalogue, formerly: [String: Wording] = [:]) {
         forms = catalogue.declarations.flatMap { declaration in
-            [declaration.wording, formerly[declaration.code]].compactMap(\.self).map {
-                ($0, declaration)
-            }
+            let wordings = [declaration.wording, formerly[declaration.code]].compactMap(\.self)
+            return wordings.map { ($0, declaration) }
         }
     }
 

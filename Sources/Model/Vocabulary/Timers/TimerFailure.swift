@@ -21,14 +21,9 @@ package struct TimerFailure: Equatable, Sendable {
         let words = message.prefix { !$0.isNewline }.split(separator: " ").map { word in
             word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
         }
-        self.init(
-            String(
-                (words.allSatisfy { $0 == "*" } ? words[...] : words.drop { $0 == "*" }).joined(
-                    separator: " "
-                ).sanitized.prefix(Self.labelLength)
-            ),
-            message: message
-        )
+        let fromFirstWord = words.drop { $0 == "*" }.nonEmpty ?? words[...]
+        let label = fromFirstWord.joined(separator: " ").sanitized
+        self.init(String(label.prefix(Self.labelLength)), message: message)
     }
 
     /// Whether the label or the message contains `text` as whole words, ignoring case.
@@ -74,7 +69,7 @@ extension TimerRecord {
             return TimerFailure("waits for build \(plan.build)", message: last?.ending.text)
         }
         guard let last, !last.ending.isPostponement else { return nil }
-        let message = last.ending.text.isEmpty ? nil : last.ending.text
+        let message = last.ending.text.nonEmpty
         guard last.state == .failed else {
             return TimerFailure(last.state.rawValue, message: message)
         }
