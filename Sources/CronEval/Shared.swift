@@ -1,6 +1,4 @@
-// Keeps large, rarely used parts out of a schedule's own storage.
-
-/// An immutable value that is held by reference.
+/// An immutable value held by reference, to keep large, rare parts out of a schedule's storage.
 final class Shared<Value: Equatable & Sendable>: Equatable, Sendable {
     let value: Value
 

@@ -1,6 +1,4 @@
-// Parse errors for calendar entries.
-
-/// A day or period that could not be parsed.
+/// A calendar's day or period that could not be parsed.
 package struct CalendarError: Error, Hashable, Sendable {
     /// The error message, which quotes the input and suggests a correction.
     package let message: String

@@ -1,10 +1,7 @@
-// Calendars applied to a schedule.
-
 package import Vocabulary
 
-/// The days on which a schedule may fire.
+/// The days on which a schedule may fire, according to its calendars.
 package struct CalendarRule: Equatable, Sendable {
-    /// The permitted days.
     package let allowed: DaySet
     /// The periods in which the schedule must not fire.
     package let blackouts: [CalendarPeriod]

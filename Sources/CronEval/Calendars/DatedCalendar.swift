@@ -15,7 +15,6 @@ package struct DatedCalendar: Hashable, Sendable {
         }
     }
 
-    /// The current version.
     package let current: DayCalendar
     /// The earlier versions, in strictly ascending order of time.
     package let eras: [Era]

@@ -1,5 +1,3 @@
-// A calendar: which days count, such as the workdays of a country.
-
 /// A user-maintained set of days and periods, such as workdays, holidays or a freeze.
 ///
 /// `included` takes precedence over `excluded`, which takes precedence over `weekdays`. So China's
@@ -9,7 +7,6 @@ package struct DayCalendar: Hashable, Sendable {
     package var weekdays: UInt8
     /// Days that always belong to the calendar, even if `excluded` lists them.
     package var included: [CalendarDays]
-    /// Days removed from the calendar.
     package var excluded: [CalendarDays]
     /// Time ranges that belong to the calendar; they are blackouts for schedules that exclude it.
     package var periods: [CalendarPeriod]

@@ -46,12 +46,10 @@ package struct DaySet: Equatable, Sendable {
         for index in masks.indices { masks[index] &= ~other.masks[index] }
     }
 
-    /// The first day of the set that is not before `date`.
     package func first(onOrAfter date: CivilDate) -> CivilDate? {
         first(atOrAfter: date.daysSinceEpoch).map { CivilDate(daysSinceEpoch: $0) }
     }
 
-    /// The last day of the set that is not after `date`.
     package func last(onOrBefore date: CivilDate) -> CivilDate? {
         last(atOrBefore: date.daysSinceEpoch).map { CivilDate(daysSinceEpoch: $0) }
     }

@@ -1,8 +1,6 @@
-// Converts the events of an iCalendar file to compact lists of included and excluded days.
-
 package import Vocabulary
 
-/// Classifies the events of one file as included or excluded days.
+/// Converts the events of an iCalendar file to compact lists of included and excluded days.
 package struct EventClassifier {
     /// How many years ahead to list events whose date varies from year to year.
     private static let years = 50

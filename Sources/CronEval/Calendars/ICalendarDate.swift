@@ -6,7 +6,6 @@ internal import Vocabulary
 struct ICalendarDate {
     /// Days since 1970-01-01, or `nil` if there is no such date.
     let day: Int64?
-    /// Whether a time follows the date.
     let hasTime: Bool
     /// Whether the time is midnight, in local time or UTC.
     let isMidnight: Bool

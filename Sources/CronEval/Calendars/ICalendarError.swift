@@ -39,7 +39,6 @@ package struct ICalendarError: Error, Equatable, Sendable {
 }
 
 extension ICalendarError: CustomStringConvertible {
-    /// The line number and the message, on one line.
     package var description: String { "line \(line): \(message)" }
 }
 

@@ -1,8 +1,6 @@
-// Expands parsed iCalendar events into their days.
-
 internal import Vocabulary
 
-/// Converts a file's entries to all-day events, one at a time.
+/// Expands an iCalendar file's entries to all-day events with their days, one at a time.
 ///
 /// An entry is an event's raw properties. An override is an entry with a RECURRENCE-ID, which
 /// replaces one occurrence of the series that has the same UID.

@@ -57,7 +57,6 @@ struct ICalendarProperty {
         rest = line.bytes[end...]
     }
 
-    /// An error on this property's line.
     func error(_ code: ICalendarError.Code, _ problem: String, fix: String) -> ICalendarError {
         ICalendarError(code, line: line, "\(problem). \(fix)")
     }

@@ -3,7 +3,6 @@
 /// A note about acceptable content that does not contribute to the file's all-day events.
 package struct ICalendarNote: Equatable, Sendable {
     package enum Kind: String, CaseIterable, Hashable, Sendable {
-        /// An event with a time of day.
         case timedEvent
         case cancelledEvent
         case eventWithoutStart

@@ -1,12 +1,9 @@
-// Finds the days of a recurrence rule, month by month.
-
 internal import Vocabulary
 
-/// One search for the days on which one event recurs by one rule.
+/// One search, month by month, for the days on which one event recurs by one rule.
 struct ICalendarScan {
     private let rule: ICalendarRule
     private let budget: ICalendarBudget
-    /// The event's start date.
     private let start: CivilDate
     private let startDay: Int64
     /// The length of each occurrence, in days.

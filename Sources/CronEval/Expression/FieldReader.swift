@@ -1,8 +1,6 @@
-// Reads one field of an expression: a list of items.
-
 internal import Vocabulary
 
-/// A cursor over one field's text.
+/// A cursor over one field of a cron expression, which is a list of items.
 struct FieldReader {
     let bytes: [UInt8]
     let field: ScheduleField

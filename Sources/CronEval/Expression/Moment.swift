@@ -1,5 +1,3 @@
-// A point in time as people write it.
-
 internal import Vocabulary
 
 /// An absolute time, or a wall-clock time that depends on the time zone.

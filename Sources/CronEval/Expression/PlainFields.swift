@@ -1,6 +1,4 @@
-// The result of the fast-path parser.
-
-/// The five fields of a simple cron expression, as bit masks.
+/// The five fields of a simple cron expression as bit masks: the fast-path parser's result.
 ///
 /// Each mask is a whole `UInt64`, because a processor stalls if it loads a value from memory in
 /// another size than it was just stored in.

@@ -1,5 +1,3 @@
-// Parse errors for schedules, with advice on how to fix them.
-
 package import Vocabulary
 
 /// The leftmost error in a schedule that could not be parsed.
@@ -48,7 +46,6 @@ package struct ScheduleError: Error, Equatable, Sendable {
         self.detail = detail
     }
 
-    /// The text of ``detail``.
     package var message: String { detail.text }
 
     /// The full message: position, problem and suggested fix.

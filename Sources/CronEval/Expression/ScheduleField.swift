@@ -1,5 +1,3 @@
-// The seven fields of a cron expression and the numbers each may hold.
-
 /// One field of a cron expression; the raw value is its name in the API and in `H`'s hash.
 package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
     case second, minute, hour, dayOfMonth, month, dayOfWeek, year

@@ -1,5 +1,3 @@
-// Stable, evenly distributed per-job offsets for `H` and jitter.
-
 internal import Vocabulary
 
 /// Hashes a job's seed into its value for a cron field's `H`, and into its start delay (jitter).

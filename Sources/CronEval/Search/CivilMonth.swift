@@ -1,6 +1,4 @@
-// A month's length and first weekday, as needed by the search.
-
-/// One month of the years 1969 to 2200.
+/// One month of the years 1969 to 2200, with the facts that the search needs.
 struct CivilMonth: Equatable {
     let year: Int
     let month: Int

@@ -1,6 +1,4 @@
-// Which days a schedule's date fields select, and the search among them.
-
-/// The day, month and year fields.
+/// The days that the day, month and year fields select, and the search among them.
 struct DatePattern: Equatable, Sendable {
     /// The restrictions by `L`, `W`, `#`, year or a cycle such as `every 2 weeks`, if any.
     let special: Shared<SpecialDates>?

@@ -1,6 +1,4 @@
-// Which days of a month a schedule selects, as one mask per month.
-
-/// The day-of-month and day-of-week fields together.
+/// The day-of-month and day-of-week fields together, which give one mask of days per month.
 struct DayPattern: Equatable, Sendable {
     /// One bit per day of the month, at 1 to 31.
     let days: UInt32
@@ -12,7 +10,6 @@ struct DayPattern: Equatable, Sendable {
     static var allDays: UInt32 { 0xFFFF_FFFE }
     static var allWeekdays: UInt8 { 0x7F }
 
-    /// Whether every day of every month is selected.
     var isEveryDay: Bool {
         needsBoth
             ? selectsEveryDate && selectsEveryWeekday : selectsEveryDate || selectsEveryWeekday

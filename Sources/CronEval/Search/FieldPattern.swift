@@ -1,5 +1,3 @@
-// A cron expression, compiled.
-
 /// What the fields of a cron expression select.
 struct FieldPattern: Equatable, Sendable {
     let wallTimes: WallTimes<DatePattern>

@@ -1,8 +1,6 @@
-// A schedule's days after a calendar has filtered or shifted them.
-
 internal import Vocabulary
 
-/// The days that a cron expression's date fields select, limited to those a calendar allows.
+/// The days that a cron expression's date fields select, filtered or shifted by a calendar.
 struct FilteredDates: Equatable, Sendable {
     let pattern: DatePattern
     let allowed: DaySet

@@ -1,5 +1,3 @@
-// The fires of `@every` on the days that a calendar allows.
-
 internal import Vocabulary
 
 /// Fire times at a fixed interval (a ``Grid``), restricted to allowed dates in `zone`.
@@ -42,7 +40,6 @@ struct FilteredGrid: Equatable, Sendable {
         return count
     }
 
-    /// The first second from `second` on whose date is allowed.
     private func firstAllowed(atOrAfter second: Int64) -> Int64? {
         var second = second
         for segment in zone.segments[zone.segmentIndex(at: second)...] {

@@ -1,5 +1,3 @@
-// Converts wall-clock matches to instants, handling clock changes.
-
 /// Searches for fire times, in UTC seconds, under a given wall clock.
 ///
 /// Wall time is linear within a segment of constant offset, so one wall-time search is valid to the

@@ -1,8 +1,6 @@
-// Computes the fire times of an `@every` schedule, which depend on no time zone.
-
 internal import Vocabulary
 
-/// Fire times at a fixed interval of elapsed milliseconds.
+/// The fire times of `@every`: a fixed interval of elapsed milliseconds, in no time zone.
 struct Grid: Equatable, Sendable {
     /// The interval in milliseconds.
     let period: Int64

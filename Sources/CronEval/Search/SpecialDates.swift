@@ -1,5 +1,3 @@
-// Rarely used date features of cron expressions.
-
 /// Years, days counted from a month's end, nearest weekdays, and weekdays of a certain week.
 ///
 /// Patterns hold it by reference, so that the many schedules without it are a quarter as large.

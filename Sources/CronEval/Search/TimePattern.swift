@@ -1,5 +1,3 @@
-// Which times of a day a schedule selects.
-
 /// The second, minute and hour fields: a set of times of day, the same on every day.
 ///
 /// Times are wall-clock seconds from midnight, 0 to 86,399. Each mask selects something.

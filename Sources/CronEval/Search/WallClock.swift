@@ -1,5 +1,3 @@
-// A schedule's time zone and its policy for clock changes.
-
 internal import Vocabulary
 
 /// A time zone, with the policy for wall times that a clock change skips or repeats.
@@ -8,7 +6,6 @@ internal import Vocabulary
 /// went forward, and with an overlap if they went back.
 struct WallClock: Equatable, Sendable {
     let zone: TimeZoneRules
-    /// Whether skipped wall times fire after the gap.
     private let firesAfterGap: Bool
     /// Which occurrence of a repeated wall time fires.
     let overlap: ClockChangePolicy.Overlap

@@ -1,6 +1,4 @@
-// Wall times that a schedule selects: some times of day on some days.
-
-/// A set of wall times, independent of any time zone.
+/// A set of wall times, some times of day on some days, independent of any time zone.
 ///
 /// A wall time is counted in seconds from 1970-01-01T00:00:00 on the same local clock.
 struct WallTimes<Dates: DateSource>: Sendable {
@@ -38,7 +36,6 @@ struct WallTimes<Dates: DateSource>: Sendable {
         return count
     }
 
-    /// The day and the second of the day.
     private static func split(_ wall: Int64) -> (day: Int64, second: Int) {
         // Unsigned division by a constant is cheaper; wall times reach two days before the epoch.
         let shifted = UInt64(truncatingIfNeeded: max(wall, -2 * 86_400) + 2 * 86_400)

@@ -1,6 +1,4 @@
-// A set of years, compact enough to be stored inline.
-
-/// A subset of the years 1969 to 2199.
+/// A subset of the years 1969 to 2199, compact enough to be stored inline.
 ///
 /// 1969 is there for places west of Greenwich, where the epoch is still New Year's Eve; only a
 /// schedule without a year field selects it.

@@ -1,5 +1,3 @@
-// Describes a cron expression in plain language.
-
 /// Turns the parsed fields of a cron expression into a sentence, using one language's `phrases`.
 struct PatternDescription {
     let pattern: FieldPattern

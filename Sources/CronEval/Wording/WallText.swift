@@ -1,5 +1,3 @@
-// Formats wall times for display.
-
 internal import Vocabulary
 
 /// Formats dates and times of day from wall-clock seconds since 1970.

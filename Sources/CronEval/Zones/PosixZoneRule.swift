@@ -1,6 +1,4 @@
-// The footer rule of a time zone file, which covers all times after its last transition.
-
-/// A POSIX TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
+/// A zone file's rule after its last transition: a TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
 ///
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
 struct PosixZoneRule: Sendable {

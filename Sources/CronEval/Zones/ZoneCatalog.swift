@@ -1,5 +1,3 @@
-// A cache of time zones by name.
-
 internal import Synchronization
 internal import Vocabulary
 

@@ -1,8 +1,6 @@
-// Errors in parsing a document, with their position and a suggested fix.
-
 internal import Vocabulary
 
-/// A JSON or YAML text that cannot be read.
+/// Why a JSON or YAML text cannot be read, with the position and a suggested fix.
 package struct DocumentError: Error, Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
         case empty

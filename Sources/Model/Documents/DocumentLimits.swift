@@ -1,6 +1,4 @@
-// Limits for parsing untrusted documents.
-
-/// The bounds of every JSON and YAML text.
+/// The bounds of every JSON and YAML text, which may be untrusted.
 package enum DocumentLimits {
     /// The maximum nesting of lists and mappings; people write about 5 levels, and programs 10.
     package static let depth = 64

@@ -1,5 +1,3 @@
-// JSON to and from values.
-
 package import Vocabulary
 
 /// Reads JSON strictly and writes it canonically.

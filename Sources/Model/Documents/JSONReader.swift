@@ -1,9 +1,9 @@
-// A strict JSON parser. `JSONDecoder` is not used because it accepts `[1,]`, silently takes the
-// last of duplicate fields, rounds 18446744073709551616, and reports no position.
-
 internal import Vocabulary
 
 /// Parses one JSON text into a `Value` by recursive descent.
+///
+/// `JSONDecoder` is not used because it accepts `[1,]`, silently takes the last of duplicate
+/// fields, rounds 18446744073709551616, and reports no position.
 struct JSONReader {
     private let bytes: [UInt8]
     /// Whether an out-of-range number is read as a string, and an unpaired surrogate as U+FFFD.

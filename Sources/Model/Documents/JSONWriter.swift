@@ -1,9 +1,9 @@
-// A JSON encoder. Foundation's writes the same bytes, but would account for a quarter of the code
-// that a program has to load.
-
 internal import Vocabulary
 
 /// Encodes values as JSON into a byte buffer.
+///
+/// Foundation's encoder writes the same bytes, but would account for a quarter of the code that a
+/// program has to load.
 struct JSONWriter {
     private(set) var bytes: [UInt8] = []
     private let isPretty: Bool

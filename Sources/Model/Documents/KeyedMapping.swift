@@ -1,8 +1,6 @@
-// A mapping whose names are the cases of an enum.
-
 package import Vocabulary
 
-/// A mapping that its reader and its writer address by one `Key`, so that a name is spelt once.
+/// A mapping whose names are the cases of `Key`, so that its reader and writer spell each once.
 ///
 /// Use it where a field table does not fit: for a document in which one member determines the
 /// others, whose type has no defaults to start decoding from, or which is on every run's hot path.

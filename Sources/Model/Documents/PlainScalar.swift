@@ -1,5 +1,3 @@
-// The interpretation of unquoted YAML scalars.
-
 internal import Vocabulary
 
 /// A plain scalar under the core schema of YAML 1.2, with one caution: a number with a leading

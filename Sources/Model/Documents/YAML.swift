@@ -1,5 +1,3 @@
-// YAML to and from values.
-
 package import Vocabulary
 
 /// Reads and writes the subset of YAML 1.2 that is equivalent to JSON.

@@ -1,8 +1,6 @@
-// Translation of libyaml's errors into messages that suggest a fix.
-
 internal import Vocabulary
 
-/// Infers the likely mistake behind a libyaml error.
+/// Infers the likely mistake behind a libyaml error, and suggests a fix.
 struct YAMLAdvice {
     let bytes: [UInt8]
 

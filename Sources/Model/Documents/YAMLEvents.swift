@@ -22,7 +22,6 @@ struct YAMLEvent {
     let line: Int
     let column: Int
 
-    /// Returns an error at this event's position.
     func error(_ kind: DocumentError.Kind) -> DocumentError {
         DocumentError(kind, line: line, column: column)
     }

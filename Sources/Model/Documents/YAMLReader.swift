@@ -1,8 +1,6 @@
-// Builds values from libyaml's events, enforcing the limits and rejecting unsupported syntax.
-
 internal import Vocabulary
 
-/// Reads the documents of one YAML text.
+/// Builds values from libyaml's events, enforcing the limits and rejecting unsupported syntax.
 struct YAMLReader: ~Copyable {
     private let bytes: [UInt8]
     /// The fields whose numbers and Booleans are read as strings, as written.

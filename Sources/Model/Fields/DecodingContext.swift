@@ -1,9 +1,7 @@
-// One decoding pass over a document, which collects errors instead of stopping at the first.
-
 package import CronEval
 package import Vocabulary
 
-/// The context for validating one document, and the errors collected so far.
+/// One decoding pass over a document, which collects errors instead of stopping at the first.
 package final class DecodingContext {
     /// The catalogue of time zones; `nil` for a document that was validated when it was stored.
     package let zones: ZoneCatalog?

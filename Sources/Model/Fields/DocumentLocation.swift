@@ -1,5 +1,3 @@
-// The location of a value in the document that is being decoded.
-
 package import Vocabulary
 
 /// A location in a document, at which errors can be reported.
@@ -21,14 +19,12 @@ package struct DocumentLocation {
     /// The location as a JSON pointer.
     package var pointer: String { component.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
 
-    /// The place of a member.
     package subscript(name: String) -> Self {
         var member = Self(pointer, in: context)
         member.component = name
         return member
     }
 
-    /// The place of an element.
     package subscript(index: Int) -> Self { self[String(index)] }
 
     /// Reports an error at this location: what is wrong, and what to write instead.

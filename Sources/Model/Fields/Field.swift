@@ -1,5 +1,3 @@
-// The single definition of one field of a document.
-
 package import Vocabulary
 
 /// Ties a name in a document to a property of `Owner`.
@@ -22,7 +20,6 @@ package struct Field<Owner: Document>: Sendable {
     private(set) var isEncoded: @Sendable (Owner) -> Bool
     /// The condition for decoding the field; `nil` if it is decoded whenever it is present.
     private(set) var isRead: (@Sendable (MappingMembers<Owner>) -> Bool)?
-    /// The error to report if the field is omitted.
     private(set) var missingError: Reason?
     /// Whether `null` is passed to the field's format, rather than treated as an omission.
     private(set) var readsNull = false
@@ -119,7 +116,6 @@ extension Field {
     /// A copy that treats `null` as a value rather than as an omission.
     package var readingNull: Self { modified(self) { $0.readsNull = true } }
 
-    /// Returns a copy with `traits` added.
     package func with(_ traits: Set<FieldTrait>) -> Self {
         modified(self) { $0.description.traits.formUnion(traits) }
     }

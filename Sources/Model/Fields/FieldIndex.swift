@@ -1,8 +1,6 @@
-// A table's precomputed index, so that decoding cost depends on the fields that a document has.
-
 internal import Vocabulary
 
-/// Finds the fields of a table by name and by property.
+/// Finds a table's fields by name and property, so that decoding costs only what a document has.
 final class FieldIndex: Sendable {
     let descriptions: [FieldDescription]
     private let paths: [(any AnyKeyPath & Sendable)?]

@@ -1,11 +1,8 @@
-// All fields of one document: its reader, its writer and its description.
-
 package import Vocabulary
 
 /// The fields of an `Owner`, in the order in which they are decoded, reported and shown.
 package struct FieldTable<Owner: Document>: Sendable {
-    /// How to report a document that does not have exactly one of its mutually exclusive fields
-    /// (alternatives).
+    /// How to report a document that does not have exactly one of its alternatives.
     private struct Choice {
         let noun: String
         let reportMissing: @Sendable (MappingMembers<Owner>) -> Void
@@ -79,7 +76,6 @@ package struct FieldTable<Owner: Document>: Sendable {
         }
     }
 
-    /// Returns a copy without the fields at `paths`.
     package func without(_ paths: [PartialKeyPath<Owner>]) -> Self {
         let names = paths.map(name)
         var table = Self(fields.filter { !names.contains($0.name) })

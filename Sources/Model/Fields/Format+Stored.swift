@@ -3,7 +3,6 @@
 internal import Vocabulary
 
 extension Format<String> {
-    /// Text of any length.
     package static var anyText: Self { .text(bytes: .max) }
 }
 

@@ -1,5 +1,3 @@
-// How one Swift type is written in JSON and YAML.
-
 package import Vocabulary
 
 /// Decodes and encodes values of one type, and describes their schema.

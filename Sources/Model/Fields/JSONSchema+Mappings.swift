@@ -6,7 +6,6 @@ extension JSONSchema {
     /// The schema of one field of a whole document, with its help.
     package func value(of field: FieldDescription) -> Value { schema(of: field, in: .other) }
 
-    /// Returns the schema keywords for an object with `fields`.
     func mapping(of fields: [FieldDescription], at context: TextFields.Place) -> Keywords {
         var keywords: Keywords = ["properties": .object(properties(fields, in: context))]
         guard use == .checking else { return keywords }

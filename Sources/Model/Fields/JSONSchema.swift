@@ -10,7 +10,6 @@ package import Vocabulary
 ///
 /// - SeeAlso: <https://json-schema.org/draft-07/json-schema-validation>
 package struct JSONSchema: Sendable {
-    /// What a schema is for.
     package enum Use: Sendable {
         /// Checking whole documents that people write: nothing may be unknown or missing.
         case checking

@@ -1,13 +1,10 @@
-// "Did you mean …?": the known name nearest to a mistyped one.
-
 internal import Vocabulary
 
-/// The names that a mapping may have.
+/// The names that a mapping may have, and the nearest of them to a mistyped one.
 package struct KnownNames: Sendable {
     private let ordered: [String]
     private let all: Set<String>
     private let fields: [FieldDescription]
-    /// The name that each synonym stands for.
     private var namesBySynonym: [String: String] = [:]
     /// Specific advice for some names that are not fields of this mapping.
     var advice: [String: Reason] = [:]

@@ -1,8 +1,6 @@
-// Access to a mapping's raw members, for rules that involve several fields.
-
 package import Vocabulary
 
-/// The members of the mapping that an `Owner` is being decoded from.
+/// The raw members that an `Owner` is being decoded from, for rules that involve several fields.
 ///
 /// Fields are identified by key path, so that each name is spelt only in its table. A lookup takes
 /// O(fields), so a rule that runs for every stored job should check the decoded document first.

@@ -9,7 +9,6 @@ package enum ShortForm: Equatable, Sendable {
     /// One name or a list of names, each with this value: `after: a` is `after: {a: succeeded}`.
     case names(each: Value)
 
-    /// The members of the mapping that `short` stands for.
     package func members(of short: Value) -> [String: Value] {
         switch self {
         case .field(let name): return [name: short]

@@ -1,9 +1,7 @@
-// Checks that the calendars a job names are usable, and still let the job run on some day.
-
 package import CronEval
 package import Vocabulary
 
-/// Checks a job's use of calendars, which takes more than the job's own document.
+/// Checks that the calendars that a job names are usable, and still let it run on some day.
 package enum CalendarCheck {
     /// Returns the calendar errors of `spec`, which is located at `pointer`.
     ///

@@ -102,7 +102,6 @@ extension DatedCalendar.Era: Document {
 }
 
 extension Format<UInt8> {
-    /// The bits of ``DayCalendar/weekdays``.
     fileprivate static var weekdays: Self {
         // Workday calendars begin the week on Monday.
         let names = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]

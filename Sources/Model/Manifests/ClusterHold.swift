@@ -1,5 +1,3 @@
-// The stored record that says that the whole cluster is on hold.
-
 internal import Documents
 package import Vocabulary
 

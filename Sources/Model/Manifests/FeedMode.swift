@@ -1,6 +1,4 @@
-// The modes in which a client can stream the changes to jobs and other objects (the job list).
-
-/// How much of the past changes a watcher receives.
+/// How much of the past changes to the job list a watcher receives.
 package enum FeedMode: String, CaseIterable, Sendable {
     /// Every change, each once, as far back as the job list's change log goes.
     case every

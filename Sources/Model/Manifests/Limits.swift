@@ -1,5 +1,3 @@
-// The limits on the fields of a job.
-
 internal import Vocabulary
 
 /// Limits on user input; a document that exceeds one is rejected with an explanation.

@@ -41,7 +41,6 @@ extension Manifest {
         formerName = try envelope.formerName()
     }
 
-    /// Returns the tenant that `item` names, if any.
     static func tenant(namedIn item: Value) -> String? {
         let item = removingEmptyTenantName(from: item)
         return keysOfTenant(in: Subject(of: item)).compactMap { item[$0]?.string }.first
@@ -90,7 +89,6 @@ extension Manifest.Subject {
 }
 
 extension Value {
-    /// A field of a manifest.
     package subscript(key: Manifest.Key) -> Value? { self[key.rawValue] }
 }
 

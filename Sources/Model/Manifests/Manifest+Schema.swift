@@ -27,7 +27,6 @@ extension Manifest {
 }
 
 extension Manifest.Subject {
-    /// The shape of the `spec` in manifests of this kind.
     package var spec: Shape {
         switch self {
         case .tenant: TenantSpec.format.shape

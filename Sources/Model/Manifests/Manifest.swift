@@ -1,9 +1,7 @@
-// A manifest: a spec and the envelope fields around it.
-
 package import Fields
 package import Vocabulary
 
-/// One input document of `rota apply`.
+/// One input document of `rota apply`: a spec and the envelope fields around it.
 package struct Manifest: Equatable, Sendable {
     /// What a manifest is about, as its `kind` says.
     package enum Subject: CaseIterable, Hashable, Sendable {
@@ -23,7 +21,6 @@ package struct Manifest: Equatable, Sendable {
             self = subject
         }
 
-        /// The value of the `kind` field.
         package var kindName: String {
             switch self {
             case .tenant: "tenant"
@@ -93,7 +90,6 @@ package struct Manifest: Equatable, Sendable {
 }
 
 extension Manifest.Subject {
-    /// All fields that its manifests may have.
     var fields: [FieldDescription] {
         Manifest.Key.allCases.compactMap(field)
             + ObjectDocument.readOnlyFields.map {

@@ -1,11 +1,9 @@
-// Offline validation of manifests, without a cluster.
-
 package import CronEval
 internal import Fields
 internal import Messages
 package import Vocabulary
 
-/// Validates manifests with the code that a master uses, individually and against each other.
+/// Validates manifests without a cluster, by a master's code, singly and against each other.
 ///
 /// A reference to an object without a manifest is an error only if the apply would delete (prune)
 /// that object, since the cluster may have it.

@@ -49,7 +49,6 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     package var isMessageRule: Bool { self == .channel || self == .template || self == .policy }
     /// The type that parses a `spec` of this kind.
     package var specType: any NamedSpec.Type { descriptor.spec }
-    /// The schema of a `spec` of this kind.
     package var shape: Shape { descriptor.spec.shape }
 
     /// Validates a user's `spec`, and returns it in the form that is stored and shown.

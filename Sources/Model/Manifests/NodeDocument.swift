@@ -1,9 +1,7 @@
-// The stored record that says whether a node is draining, and so accepts no new runs.
-
 internal import Documents
 package import Vocabulary
 
-/// Encodes and decodes the JSON body of a `node` object, which is replicated along with the jobs.
+/// The JSON body of a `node` object in the job list, which says whether the node is draining.
 package enum NodeDocument {
     /// The reserved tenant under which node objects are stored.
     package static let tenant = "system"

@@ -1,10 +1,8 @@
-// An object as the API and the feed show it.
-
 internal import Documents
 internal import Messages
 package import Vocabulary
 
-/// Converts stored records to the documents that clients read.
+/// Converts stored records to the documents that the API and the feed show.
 package enum ObjectDocument {
     /// The fields that the cluster sets; clients may leave them in when they send an object back.
     package static let readOnlyFields = [
@@ -46,7 +44,7 @@ package enum ObjectDocument {
     /// Returns a job's pause as stored, whether or not this release understands it.
     package static func pause(of record: ObjectRecord) -> Value? { body(of: record)?[.pause] }
 
-    /// Returns the apply set, a group of objects applied together, that a stored `body` names.
+    /// Returns the apply set that a stored `body` names.
     ///
     /// - Complexity: O(the body's bytes); the body is scanned, not parsed into a value.
     package static func applySet(of body: [UInt8]) -> String? {

@@ -1,8 +1,6 @@
-// Name validation for new objects; existing objects keep their names.
-
 package import Vocabulary
 
-/// The rule for the names of new objects.
+/// The rule for the names of new objects; existing objects keep theirs.
 package enum ObjectName {
     /// How much of a name a refusal quotes: enough to show that it is too long.
     private static let shownLength = 140

@@ -1,9 +1,7 @@
-// Tokens that act as a user.
-
 package import Sealing
 internal import Vocabulary
 
-/// An access token followed by `~` and the name of the user whose account has its digest.
+/// A token that acts as a user: an access token, `~`, and the user whose account has its digest.
 package struct PersonalToken: Sendable {
     package let user: String
     private let secret: AccessToken

@@ -1,6 +1,4 @@
 // The refusals that keep `rota apply --prune` from deleting every object of a kind or set.
-//
-// Pruning deletes objects that have no manifest. A set is a named group that is applied together.
 
 package import Vocabulary
 

@@ -1,5 +1,3 @@
-// The kinds of tenant quota.
-
 package import Vocabulary
 
 /// A resource that can be limited per tenant.

@@ -16,7 +16,6 @@ package struct Reference: Hashable, Sendable {
         self.recipients = recipients
     }
 
-    /// Returns all references in the stored `body` of the object at `key`.
     package static func all(in body: [UInt8], of key: ObjectKey) -> [Self] {
         guard let kind = key.kind.manifestKind,
             let spec = ifValid({ try Value(stored: body) })?["spec"]

@@ -1,5 +1,3 @@
-// The fields of a secret.
-
 package import Fields
 internal import Messages
 internal import Vocabulary

@@ -1,9 +1,7 @@
-// Validation of a body before it is committed, since every member will parse it repeatedly.
-
 internal import Fields
 package import Vocabulary
 
-/// Checks that readers of the job list will be able to parse the body that an edit stores.
+/// Checks before a commit that every member will be able to parse the body that an edit stores.
 package enum StoredBodyCheck {
     /// The size limit for a token's name, which is shown in tables and with every change it makes.
     package static let tokenNameBytes = 256

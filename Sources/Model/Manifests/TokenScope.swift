@@ -1,9 +1,7 @@
-// A token's purpose and permissions, as stored in the job list.
-
 internal import Documents
 package import Vocabulary
 
-/// The body of a token's object; the token itself is stored nowhere.
+/// A token's purpose and permissions in the job list; the token itself is stored nowhere.
 package struct TokenScope: Equatable, Sendable {
     private typealias Body = KeyedMapping<Key>
 
@@ -44,7 +42,6 @@ package struct TokenScope: Equatable, Sendable {
         creator = body[.maker]?.string ?? record.author
     }
 
-    /// The job list key of the token with this digest.
     package static func key(of digest: String) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .token, name: digest)
     }

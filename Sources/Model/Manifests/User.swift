@@ -1,15 +1,12 @@
-// A person who may sign in.
-
 package import Fields
 package import Vocabulary
 
-/// A person's name, preferences and roles; nothing here is secret.
+/// The name, preferences and roles of a person who may sign in; nothing here is secret.
 package struct User: Equatable, Sendable {
     package private(set) var name = ""
     package var mail: String?
     package var language: String?
     package var zone: String?
-    /// The user's role in each tenant.
     package var roles: [String: Role] = [:]
     /// For each tenant in which the role covers only one app's jobs, that app.
     package var apps: [String: String] = [:]

@@ -1,6 +1,4 @@
-// The part of a tenant that a caller sees.
-
-/// Selects the objects of one app, which are those named `APP` or `APP/…`, or all objects.
+/// The part of a tenant that a caller sees: the objects named `APP` or `APP/…`, or all objects.
 ///
 /// Runs, incidents and statistics belong to the app of their job.
 package struct AppFilter: Hashable, Sendable {
@@ -12,7 +10,6 @@ package struct AppFilter: Hashable, Sendable {
 
     package var isLimited: Bool { app != nil }
 
-    /// Whether the object `name` is selected.
     package func admits(_ name: String) -> Bool {
         app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
     }

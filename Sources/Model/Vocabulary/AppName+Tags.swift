@@ -1,8 +1,7 @@
 // Parsing of the node tags that advertise which applications have workers at a node.
 //
-// A worker is an application's process that takes runs. The tag `app.NAME` holds the workers'
-// highest build number, and `gone.NAME` the time at which the last one left. Outside the default
-// tenant, `NAME` is written as `TENANT:NAME`.
+// The tag `app.NAME` holds the workers' highest build number, and `gone.NAME` the time at which the
+// last one left. Outside the default tenant, `NAME` is written as `TENANT:NAME`.
 
 extension AppName {
     /// Parses the tag by which a node says that it has, or had, an app's workers; otherwise `nil`.

@@ -1,5 +1,3 @@
-// Fast Base64 for data that is not secret.
-
 /// Base64 with padding (RFC 4648 section 4), to and from bytes.
 ///
 /// `Sealing` has a constant-time codec; this one is for keys and values, which need speed.

@@ -1,6 +1,4 @@
-// A size limit for the data that an input expands to.
-
-/// Adds up the sizes of parts, so that a whole that would be too large is never built.
+/// Adds up the sizes that an input expands to, so that a whole that is too large is never built.
 package struct ByteBudget: Sendable {
     package let limit: Int
     private let minimumPart: Int

@@ -129,7 +129,6 @@ struct ByteSet: Equatable, Sendable {
 }
 
 extension JobSpec {
-    /// Whether any of its patterns has ``BytePattern/usesNewerSyntax``.
     package var hasNewerPatterns: Bool {
         var patterns = flow.parameters.values.map(\.pattern)
         if case .http(let request) = task { patterns.append(request.expectedBody) }

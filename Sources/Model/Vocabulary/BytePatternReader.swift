@@ -1,6 +1,4 @@
-// The compiler from a regular expression to its matching steps.
-
-/// A recursive descent over the expression; groups nest at most 20 deep.
+/// Compiles a regular expression to matching steps by recursive descent, at most 20 groups deep.
 struct BytePatternReader {
     private typealias Step = BytePattern.Step
 

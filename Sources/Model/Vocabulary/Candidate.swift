@@ -10,7 +10,7 @@ package struct Candidate: Equatable, Sendable {
     package var isStale = false
     /// Whether the node reports that its wall clock is off by more than the allowed bound.
     package var isClockSkewed = false
-    /// Whether the node reports that its runner, the process that runs tasks, is not responding.
+    /// Whether the node reports that its runner is not responding.
     package var isRunnerUnresponsive = false
     /// Whether the node reports that its host can start no tasks.
     package var cannotStart = false
@@ -48,7 +48,7 @@ package struct Candidate: Equatable, Sendable {
 
 /// A reason why a node is not eligible to run a job.
 package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
-    /// The host rule, in which the host's owner limits tasks, does not include this tenant.
+    /// The host rule does not include this tenant.
     case tenant(String)
     /// The node does not match the job's selector; the value is the unmet term, such as `gpu=1`.
     case selector(String)
@@ -264,7 +264,6 @@ package struct RouteContext: Hashable, Sendable {
     package static let plain = RouteContext(route: .spread)
 }
 
-// A virtual shard is a hash bucket of jobs that share one default order of nodes.
 extension VirtualShard {
     /// Returns `eligible` in claim order for a route, which is the same on every member that has
     /// the same view of these nodes.

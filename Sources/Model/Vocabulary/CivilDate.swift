@@ -1,6 +1,4 @@
-// Days of the proleptic Gregorian calendar, by integer arithmetic.
-
-/// A date without a time zone.
+/// A date of the proleptic Gregorian calendar, without a time zone.
 ///
 /// - SeeAlso: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms".
 package struct CivilDate: Hashable, Sendable {

@@ -1,5 +1,3 @@
-// What a job does on the days on which clocks change.
-
 /// The handling of wall times that a clock change skips or repeats.
 ///
 /// Unset options default from the schedule's text: if its second, minute or hour field begins with

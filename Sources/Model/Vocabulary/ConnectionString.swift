@@ -1,6 +1,4 @@
-// A strict parser for ODBC connection strings.
-
-/// The keys and values of a connection string, or just the name of a data source.
+/// The keys and values of an ODBC connection string, or just the name of a data source.
 ///
 /// It is stricter than driver managers: a string that two parsers could read differently is
 /// invalid.

@@ -1,10 +1,7 @@
-// Headers that carry a password or a token.
-
 /// The headers whose values must not be stored in the job list, where every reader can see them.
 ///
 /// - SeeAlso: RFC 9110, 11.6.2 and 11.7.2.
 package enum CredentialHeader {
-    /// Whether the header `name` carries credentials.
     package static func matches(_ name: String) -> Bool {
         ["authorization", "proxy-authorization"].contains(name.lowercased())
     }

@@ -1,6 +1,4 @@
-// Durations as people write them: `90s`, `15m`, `1h30m`, `2d`, `500ms`.
-
-/// Reads and writes durations in Rota's notation.
+/// Reads and writes durations in Rota's notation: `90s`, `15m`, `1h30m`, `2d`, `500ms`.
 package enum DurationText {
     /// The longest duration: a hundred years.
     private static let centuryMilliseconds: Int64 = 3_155_760_000_000

@@ -42,7 +42,6 @@ package struct HTTPTask: Hashable, Sendable {
         url.drop { $0 != "/" }.dropFirst(2).drop { !"/?#".contains($0) }
     }
 
-    /// The secrets that the URL is or contains.
     package var secretsInURL: Set<String> {
         guard url.utf8.contains(UInt8(ascii: "{")) else { return [] }
         return ifValid { try TaskTemplate(url) }?.secrets ?? []

@@ -1,5 +1,3 @@
-// Storage on the heap for a large property of a struct that is copied often.
-
 /// Stores a property behind one reference, as `indirect` does for the case of an enum.
 ///
 /// Copying the enclosing struct then retains one object instead of each string and collection in

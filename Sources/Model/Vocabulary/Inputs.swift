@@ -144,7 +144,6 @@ extension JobSpec {
         }
     }
 
-    /// The values of a process's environment that are templates.
     package var environmentTemplates: [String: TaskTemplate] {
         task.program?.environment.compactMapValues(template(inData:)) ?? [:]
     }

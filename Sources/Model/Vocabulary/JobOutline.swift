@@ -1,5 +1,3 @@
-// The scheduling settings of a job, separated from its task.
-
 /// A job reduced to what decides when and where it runs, so that similar jobs can share one copy.
 package struct JobOutline: Hashable, Sendable {
     /// The tenant whose calendars the job uses, and whose quota it counts against.

@@ -1,13 +1,10 @@
-// Job renames, and the rewriting of templates that refer to renamed jobs.
-
-/// The jobs that one commit renames.
+/// The jobs that one commit renames, and the rewriting of templates that refer to them.
 package struct JobRenames: Sendable {
     /// Maps each old name to the new one.
     package let newNames: [String: String]
 
     package init(_ newNames: [String: String]) { self.newNames = newNames }
 
-    /// The name of `job` after the renames.
     package subscript(job: String) -> String { newNames[job] ?? job }
 
     /// Returns `values` keyed by their jobs' new names.

@@ -1,6 +1,4 @@
-// Selects jobs, for commands, lists, policies, silences and windows alike.
-
-/// A list of terms, such as `*-backup label:nightly !shop/*`.
+/// Selects jobs by a list of terms, such as `*-backup label:nightly !shop/*`.
 ///
 /// A job is selected if it matches any term and no exclusion. Exclusions alone select all other
 /// jobs, and no terms at all select none.

@@ -1,6 +1,4 @@
-// The display order of a document's keys.
-
-/// The order of the keys in a mapping and in its nested mappings.
+/// The display order of the keys in a mapping and in its nested mappings.
 package struct KeyOrder: Sendable, ExpressibleByArrayLiteral {
     /// Returns the order within the member `key` of `mapping`, or `nil` to inherit the outer order.
     package typealias Inner = @Sendable (_ key: String, _ mapping: [String: Value]) -> KeyOrder?

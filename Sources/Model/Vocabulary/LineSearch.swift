@@ -1,6 +1,4 @@
-// Searches a stream of lines for a regular expression, in constant time for each byte.
-
-/// Finds the first line that matches a ``BytePattern``, without keeping any of the input.
+/// Finds the first line that matches a ``BytePattern``, in O(1) per byte, without keeping input.
 ///
 /// One thread reads the output of all runs, so the pattern is first turned into a table of states.
 ///

@@ -1,6 +1,4 @@
-// A run's scheduled time on the clock of its job's zone.
-
-/// An instant with its zone, to the second.
+/// A run's scheduled time on the clock of its job's zone, to the second.
 package struct LocalTime: Equatable, Sendable {
     /// The time with its offset, such as `2026-12-02T02:00:00+08:00`.
     package let rfc3339: String

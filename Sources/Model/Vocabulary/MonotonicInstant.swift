@@ -1,6 +1,4 @@
-// Elapsed time on one machine, used for timeouts, probes and session expiry.
-
-/// A reading of the clock that counts suspended time (`CLOCK_BOOTTIME`).
+/// Elapsed time on one machine, by the clock that counts suspended time (`CLOCK_BOOTTIME`).
 ///
 /// Never compare readings of two machines and never store one: the origin is the last boot.
 package struct MonotonicInstant: InstantProtocol, Hashable, Sendable {

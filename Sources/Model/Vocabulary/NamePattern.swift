@@ -1,5 +1,3 @@
-// Names with wildcards.
-
 /// A name in which `*` matches any string and `?` any one character, including slashes.
 package struct NamePattern: Hashable, Sendable {
     package let text: String

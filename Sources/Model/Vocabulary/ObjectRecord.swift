@@ -23,7 +23,6 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
 
 /// The name of an object: `(tenant, kind, name)`.
 package struct ObjectKey: Hashable, Comparable, Sendable {
-    /// The longest name.
     package static let nameBytes = 127
     /// The tenant used when none is specified.
     package static let defaultTenant = "default"

@@ -1,6 +1,4 @@
-// What a node asks its peers when it has lost the store.
-
-/// A node's request that its peers postpone the takeover of its session.
+/// The request of a node without the store that its peers postpone the takeover of its session.
 package struct OutageQuestion: Equatable, Sendable {
     package let session: SessionID
     /// The asking node's own clock, which only comes back to it with the answer.

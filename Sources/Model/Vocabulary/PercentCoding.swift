@@ -1,6 +1,4 @@
-// The encoding of paths and queries, RFC 3986 section 2.1.
-
-/// Encodes and decodes percent escapes, such as `%41`.
+/// Encodes and decodes percent escapes in paths and queries, such as `%41` (RFC 3986, 2.1).
 package enum PercentCoding {
     /// Returns `text` with every `%` and two hexadecimal digits replaced by the byte they encode.
     ///

@@ -1,6 +1,4 @@
-// The error type that explains to a caller why its request was refused.
-
-/// A refusal: what is wrong, where, and what to do instead.
+/// The refusal of a request: what is wrong, where, and what to do instead.
 package struct Problem: Error, Equatable, Sendable {
     /// The category of a refusal, which determines its HTTP status.
     package enum Kind: String, CaseIterable, Sendable {
@@ -28,7 +26,6 @@ package struct Problem: Error, Equatable, Sendable {
         case rateLimited = "rate-limited"
     }
 
-    /// One error in a request.
     package typealias FieldDetail = FieldError
 
     /// The maximum number of errors reported; validation stops after finding one more.

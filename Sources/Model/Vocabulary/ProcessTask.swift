@@ -21,7 +21,6 @@ package protocol ProcessTask: ProgramTask {
 }
 
 extension TaskSpec {
-    /// The task, if it is a command or a container.
     package var process: (any ProcessTask)? {
         switch self {
         case .shell(let task): task

@@ -1,5 +1,3 @@
-// Protocol version negotiation between programs of different releases.
-
 /// The contiguous range of protocol versions that one side supports.
 package struct ProtocolVersions: Equatable, Sendable, CustomStringConvertible {
     package let oldest: Int64

@@ -1,6 +1,4 @@
-// Encoding of non-ASCII domain names in the ASCII form that DNS and all mail servers accept.
-
-/// Writes `bücher` as `xn--bcher-kva`.
+/// Writes domain names in the ASCII that DNS and mail servers accept: `bücher` as `xn--bcher-kva`.
 ///
 /// - SeeAlso: RFC 3492, sections 5 and 6; RFC 5891, section 4.4.
 package enum Punycode {

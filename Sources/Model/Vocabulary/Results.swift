@@ -1,6 +1,4 @@
 // The results that a run passes on, and the values stored with a run.
-//
-// A result is a named value that a task prints for downstream jobs, as in `::set rows=1200`.
 
 /// The names that a task may give its results.
 package enum ResultName {

@@ -1,6 +1,4 @@
 // Revisions of the job list, and the digests that let a reader detect missed changes.
-//
-// The job list is the set of all jobs and other objects, of which every member has a copy.
 
 /// The position of one commit in the job list's history.
 ///

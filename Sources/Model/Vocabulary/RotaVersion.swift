@@ -1,4 +1,2 @@
-// The version of everything in this package, in one place.
-
-/// The version reported by `--version`, the API and the daemons' greetings.
+/// The version of all of Rota, as reported by `--version`, the API and the daemons' greetings.
 package let rotaVersion = "0.5.0"

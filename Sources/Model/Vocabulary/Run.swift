@@ -1,6 +1,4 @@
 // The records of runs: their keys, causes, states and outcomes.
-//
-// A node claims a run in the shared store under its session, a lease that it keeps renewing.
 
 /// Identifies a run by what was scheduled, never by the time at which a node noticed it.
 package struct RunKey: Hashable, Sendable, CustomStringConvertible {

@@ -1,5 +1,3 @@
-// Why a run has ended, and whether its work is known to be over.
-
 /// The reason for a run's end, and whether its work is confirmed to have stopped.
 package struct RunEnding: Hashable, Sendable {
     /// The structured data that decisions use; releases up to 0.3.0 recorded only the message.
@@ -50,7 +48,6 @@ package struct RunEnding: Hashable, Sendable {
         return first.values["state"]?.string.flatMap(RunState.init)
     }
 
-    /// Returns a copy with `note` appended to its reason.
     package func adding(note: Reason?) -> Self {
         guard let note else { return self }
         return Self(reason?.adding(note: note) ?? note, unconfirmedEnd: unconfirmedEnd)

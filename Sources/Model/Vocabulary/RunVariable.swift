@@ -1,9 +1,7 @@
-// The variables that describe a run to its task.
-
 /// The built-in template variables, as opposed to parameters, results and secrets.
 ///
 /// `instant` is the scheduled time, and `fence` the run's fencing token. `timer` and `payload` are
-/// the key and data of the timer (a one-off start) that caused the run.
+/// the key and data of the timer that caused the run.
 package enum RunVariable: String, CaseIterable, Sendable {
     case job, tenant, run, instant, attempt, fence, shard, node
     case scheduledDay = "scheduled_day"

@@ -2,7 +2,6 @@
 
 /// When a schedule begins and ends; both bounds are inclusive, and apply to times before jitter.
 package struct ScheduleBounds: Hashable, Sendable {
-    /// The start or the end of a schedule.
     package enum Bound: Hashable, Sendable, CustomStringConvertible {
         /// A whole day in the schedule's time zone.
         case day(CivilDate)

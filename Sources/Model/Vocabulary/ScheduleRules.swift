@@ -1,6 +1,4 @@
-// The settings, besides cron text and time zone, that decide when a job is due.
-
-/// The rules under which a job's schedule is evaluated.
+/// The settings, besides cron text and time zone, that decide when a job is due.
 package struct ScheduleRules: Hashable, Sendable {
     package static let jitterLimit = Duration.seconds(86_400)
 

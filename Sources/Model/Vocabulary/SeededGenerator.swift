@@ -1,6 +1,4 @@
-// Reproducible random numbers, for state machines that must be deterministic.
-
-/// SplitMix64: small, fast, and the same on every machine.
+/// Reproducible random numbers by SplitMix64: small, fast, and the same on every machine.
 ///
 /// - SeeAlso: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", 2014.
 package struct SeededGenerator: RandomNumberGenerator, Equatable, Sendable {

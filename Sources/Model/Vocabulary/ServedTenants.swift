@@ -1,6 +1,4 @@
-// The tenants whose runs a node accepts.
-
-/// All tenants, or those that a host's owner has named.
+/// The tenants whose runs a node accepts: all, or those that its host's owner has named.
 ///
 /// A node advertises this in a tag, which members of older releases only forward.
 package struct ServedTenants: Equatable, Sendable {
@@ -19,7 +17,6 @@ package struct ServedTenants: Equatable, Sendable {
         guard (tagValue?.utf8.count ?? 0) <= Self.byteLimit else { return nil }
     }
 
-    /// Reads the served tenants from a node's `tags`.
     package init(tags: [String: String]) {
         names = tags[Self.tag].map { Set($0.split(separator: ",").map(String.init)) }
     }

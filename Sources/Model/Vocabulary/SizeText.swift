@@ -1,6 +1,4 @@
-// Sizes as people write them: `512MB`, `512MiB`, `1GB`, `100B`.
-
-/// Reads and writes sizes; `1KB` is 1,024 bytes, and so is `1KiB`.
+/// Reads and writes sizes such as `512MB` and `100B`; `1KB` is 1,024 bytes, and so is `1KiB`.
 package enum SizeText {
     private static let units = [("GB", 1 << 30), ("MB", 1 << 20), ("KB", 1 << 10), ("B", 1)]
     private static let binary = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)]

@@ -1,6 +1,4 @@
-// A rate limit for starts.
-
-/// A rate such as `500/s`: at most `count` starts in any window of length `period`.
+/// A limit such as `500/s`: at most `count` starts in any window of length `period`.
 package struct StartRate: Hashable, Sendable, CustomStringConvertible {
     package enum Period: String, CaseIterable, Sendable {
         case second = "s"

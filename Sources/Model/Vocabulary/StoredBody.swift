@@ -1,6 +1,4 @@
-// A job's original bytes, cached to avoid serializing its spec again.
-
-/// A job's stored JSON, which a node passes unchanged to its runner, the process that runs tasks.
+/// A job's stored JSON, which a node passes on to its runner instead of encoding the spec again.
 ///
 /// All instances compare equal, since the bytes add nothing to the spec that they accompany.
 package struct StoredBody: Equatable, Sendable {

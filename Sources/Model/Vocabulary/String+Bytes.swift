@@ -3,7 +3,6 @@
 // Reading a string's buffer is several times as fast as iterating over its `utf8` view.
 
 extension String {
-    /// Whether `other` consists of the same bytes.
     package func hasSameBytes(as other: String) -> Bool { byteOrder(relativeTo: other) == 0 }
 
     /// Whether this string comes before `other` in the order of their bytes.

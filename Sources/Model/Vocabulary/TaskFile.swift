@@ -1,11 +1,8 @@
-// A text file that is stored with a job and written to disk for each run.
-
-/// A script or another file of a shell task.
+/// A script or other text file of a shell task, stored with its job and written out for each run.
 ///
 /// Equality compares bytes, because `String` treats Unicode normal forms as equal, but programs
 /// that read the file do not.
 package struct TaskFile: Hashable, Sendable {
-    /// The limits on one task's files.
     package enum Limits {
         /// The size limit for the script, files and file names together.
         package static let bytes = 256 << 10

@@ -1,5 +1,3 @@
-// The resource limits of a task.
-
 /// Limits on a task's processes; a `nil` field inherits the node's limit.
 ///
 /// If the node can create cgroups, memory and processes are counted for the whole run. Otherwise

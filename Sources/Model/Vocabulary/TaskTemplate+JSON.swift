@@ -3,7 +3,6 @@
 extension TaskTemplate {
     package static let jsonPrefix = "json."
 
-    /// One placeholder in a JSON template.
     package struct JSONPlaceholder: Equatable, Sendable {
         /// The variable's name, without the `json.` prefix.
         package let name: String

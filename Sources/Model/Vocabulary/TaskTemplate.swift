@@ -110,7 +110,6 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    /// The names of the secrets that the template uses.
     package var secrets: Set<String> {
         Set(pieces.compactMap { if case .secret(let name) = $0.bare { name } else { nil } })
     }

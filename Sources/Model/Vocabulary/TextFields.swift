@@ -1,5 +1,3 @@
-// Which fields of a manifest hold text, so that `VERSION: 2.0` is not read as the number 2.
-
 /// The document fields whose values are strings even if they look like numbers or Booleans.
 ///
 /// YAML and JSON have no such concept: they parse `2.0` and `0x1F` as numbers and `False` as a
@@ -24,7 +22,6 @@ package struct TextFields: Sendable {
         /// not.
         case holder
 
-        /// Whether a scalar here is text.
         package var isText: Bool { self == .text || self == .textOrTexts }
     }
 

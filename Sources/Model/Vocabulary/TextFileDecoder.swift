@@ -113,7 +113,6 @@ package enum TextFileDecoder {
         return Array(text.utf8)
     }
 
-    /// Returns the offset of the first invalid UTF-8 sequence.
     private static func firstInvalidOffset(in bytes: [UInt8]) -> Int {
         var decoder = Unicode.UTF8.ForwardParser()
         var rest = bytes.makeIterator()

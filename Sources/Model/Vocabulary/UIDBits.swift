@@ -1,6 +1,4 @@
-// A compact numeric form of a uid, for tables that hold millions of them.
-
-/// A uid of 32 lower-case hexadecimal digits as a 128-bit number, which sorts like the string.
+/// A uid as a 128-bit number that sorts like the string, for tables that hold millions of them.
 package struct UIDBits: Hashable, Comparable, Sendable {
     package let high: UInt64
     package let low: UInt64

@@ -1,5 +1,3 @@
-// Runs that count as ended, although their work is not confirmed to have stopped.
-
 /// The reason why a run's work may continue although the run is no longer running.
 ///
 /// A run is closed as `lost` so that its job can continue; that does not prove that its processes

@@ -1,6 +1,4 @@
-// The error of the parsers for templates, patterns and connection strings.
-
-/// The reason why a string is invalid, with a suggested fix.
+/// Why a template, pattern, connection string or other text is invalid, with a suggested fix.
 package struct ValidationError: Error, Equatable, Sendable {
     package let detail: String
 

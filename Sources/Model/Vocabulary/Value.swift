@@ -1,6 +1,4 @@
-// The schemaless document model shared by JSON and YAML.
-
-/// A JSON value.
+/// A JSON value, which is also the model of YAML documents.
 package enum Value: Hashable, Sendable {
     case null
     case bool(Bool)

@@ -1,6 +1,4 @@
-// Detection of the variables that a command uses, from its text alone.
-
-/// The variables that a command or script may read.
+/// The variables that a command or script may read, judging by its text alone.
 ///
 /// This is not a shell parser: it also scans quotes and comments, so it errs towards finding too
 /// many.

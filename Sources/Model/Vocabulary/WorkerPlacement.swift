@@ -1,7 +1,6 @@
 // Detects workers that poll a node at which their jobs may not run, so that they can be redirected.
 //
-// A worker is an application's process that polls a node for runs, and a handler is the function in
-// it that a job calls. A job's `where` and `route` fields restrict the nodes that may run it.
+// A job's `where` and `route` fields restrict the nodes that may run it.
 
 /// The names of each application's handlers, grouped by whether their jobs may run at this node.
 package struct WorkerPlacement: Equatable, Sendable {

@@ -1,7 +1,4 @@
 // A job's requirements on workers, and a worker's free capacity.
-//
-// A worker is an application's process that polls a node for runs. Its handlers are the functions
-// that jobs can call, and its build number grows with each release of the application.
 
 /// An application of one tenant.
 package struct AppName: Hashable, Sendable {

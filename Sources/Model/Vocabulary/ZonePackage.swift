@@ -1,6 +1,4 @@
-// Which of Debian's packages has a time zone that a host lacks.
-
-/// What to install where a time zone is missing.
+/// Which of Debian's packages to install where a time zone is missing.
 package enum ZonePackage {
     /// The areas whose zones are in `tzdata`, except for obsolete names.
     private static let areas: Set<Substring> = [

@@ -1,8 +1,6 @@
-// Validation and topological ordering of jobs that are linked by `after`; pure.
-
 package import Vocabulary
 
-/// A validated graph of jobs that are connected by `after`.
+/// A validated graph of jobs that are connected by `after`, in topological order.
 ///
 /// A chain is one first job, and the jobs without a schedule (followers) that run after it.
 package struct JobGraph: Sendable {

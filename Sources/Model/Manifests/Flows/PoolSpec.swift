@@ -1,5 +1,3 @@
-// The fields of a pool.
-
 package import Fields
 internal import Messages
 package import Vocabulary

@@ -1,5 +1,3 @@
-// The one place that turns documents into jobs and back.
-
 package import CronEval
 internal import Documents
 internal import Fields

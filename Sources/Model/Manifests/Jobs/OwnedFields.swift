@@ -1,5 +1,3 @@
-// The fields of a job that an import may change.
-
 internal import Fields
 package import Vocabulary
 

@@ -1,9 +1,7 @@
-// Hides `ping.uuid` from readers: anyone who knows it can report (ping) runs of the job.
-
 internal import Documents
 package import Vocabulary
 
-/// Replaces `ping.uuid` with a placeholder, and restores the UUID from that placeholder.
+/// Hides `ping.uuid` from readers behind a placeholder, since anyone who knows it can report runs.
 package enum PingUUID {
     /// The placeholder that readers see; in an edit it means the job's current UUID.
     package static let placeholder = "hidden"

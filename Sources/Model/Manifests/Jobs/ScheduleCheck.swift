@@ -1,10 +1,8 @@
-// Checks that a job's schedule and time zone are valid, and that the job will ever be due.
-
 internal import CronEval
 internal import Fields
 internal import Vocabulary
 
-/// Validates a schedule, and reports errors at its location in the document.
+/// Checks that a job's schedule and time zone are valid, and that the job will ever be due.
 enum ScheduleCheck {
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///

@@ -1,4 +1,4 @@
-// The manifest fields for a job's timers (one-off starts, each with a key) and for its webhook.
+// The manifest fields for a job's timers and for its webhook.
 
 package import Fields
 internal import Messages

@@ -1,8 +1,6 @@
-// One clause of a schedule sentence, and its conversion to cron text.
-
 internal import Vocabulary
 
-/// Days and the times on them, such as "weekdays at 9"; each component may occur only once.
+/// Days and the times on them, such as "weekdays at 9", as cron text; each part may occur once.
 struct Clause {
     typealias ParseError = ScheduleSentence.ParseError
 

@@ -1,9 +1,7 @@
-// Conversion of sentences such as "weekdays at 9 and weekends at 11" or "每天 9 点" to cron text.
-
 internal import CronEval
 package import Vocabulary
 
-/// A pure parser for schedules in natural language.
+/// Converts sentences such as "weekdays at 9 and weekends at 11" or "每天 9 点" to cron text.
 ///
 /// ``SentenceWords`` splits the text, ``PhraseReader`` finds its phrases, and these are grouped
 /// into clauses here. The schedule is the union of the clauses. No word is skipped, and an

@@ -1,6 +1,4 @@
-// The tokenizer for schedule sentences, which normalizes each word's spelling.
-
-/// A cursor over the words of a sentence; Chinese is translated to English word by word.
+/// A cursor over a sentence's words in normalized spelling; Chinese is translated word by word.
 struct SentenceWords {
     static let weekdays = [
         "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday",

@@ -1,7 +1,4 @@
 // The fields of the tasks that are carried out elsewhere: `worker`, `executor` and `ping`.
-//
-// A worker task calls a function (handler) in an application, and an executor task does so by
-// XXL-JOB's protocol. A ping task only monitors external work, which reports to it over HTTP.
 
 internal import CronEval
 package import Fields

@@ -1,6 +1,4 @@
-// The binary encoding that stored values, messages and digests are built from.
-
-/// Writes variable-length numbers and length-prefixed strings.
+/// Writes stored values, messages and digests: variable-length numbers and length-prefixed strings.
 ///
 /// Size matters because etcd keeps every version of every key until it is compacted.
 @usableFromInline

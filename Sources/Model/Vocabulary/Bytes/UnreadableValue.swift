@@ -1,5 +1,3 @@
-// The error for bytes that cannot be decoded.
-
 /// The bytes cannot be decoded: they are too short, too long, or in a foreign format.
 @usableFromInline
 package struct UnreadableValue: Error, Equatable, Sendable {

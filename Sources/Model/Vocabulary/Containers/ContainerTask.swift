@@ -53,7 +53,6 @@ package struct ContainerTask: Hashable, ProcessTask {
         self.image = image
     }
 
-    /// The entrypoint followed by the arguments.
     package var commandLine: [String] { entrypoint + arguments }
 }
 

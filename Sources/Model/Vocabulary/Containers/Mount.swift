@@ -2,7 +2,6 @@
 
 /// A bind mount, such as `/srv/in:/in:ro`.
 package struct Mount: Hashable, Sendable, CustomStringConvertible {
-    /// The longest path of a mount.
     private static let pathBytes = 1_024
 
     /// The path on the host.

@@ -69,7 +69,6 @@ extension Pause.Part {
         Self(owner: .init(.code, name: app), reason: "the code of \(app) no longer names it")
     }
 
-    /// The pause of the maintenance window `id`.
     package static func ofWindow(
         _ id: String,
         reason: String,

@@ -1,5 +1,3 @@
-// A period during which a job does not start.
-
 /// Why and until when a job is paused: the union of its ``parts``, which end independently.
 package struct Pause: Hashable, Sendable {
     /// The reasons of all parts, for people and for members of earlier releases.
@@ -40,7 +38,6 @@ package struct Pause: Hashable, Sendable {
             ? parts[0].reason : parts.map(LegacyPauseText.line).joined(separator: "; ")
     }
 
-    /// Whether one of the parts belongs to `owner`.
     package func isHeld(by owner: Owner) -> Bool { parts.contains { $0.owner == owner } }
 
     /// Returns the longest pause in force at `time`; `present`, the job's current pause, applies

@@ -1,8 +1,3 @@
-// The reader of run endings that were recorded as an English sentence only.
-//
-// An end is unconfirmed if the run is recorded as over while its work may still be running. A
-// runner is the process that runs a node's tasks.
-
 /// Recovers facts from the sentences that releases up to 0.3.0 wrote about a run's end.
 package enum LegacyEndings {
     private static let sentences = StoredSentences(of: Reasons.endings)

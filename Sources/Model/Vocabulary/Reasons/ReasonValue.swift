@@ -11,7 +11,6 @@ package protocol ReasonValue: Sendable {
 }
 
 extension ReasonValue {
-    /// Returns `text` unchanged, as a string.
     package static func value(parsing text: String) -> Value? { .string(text) }
 }
 

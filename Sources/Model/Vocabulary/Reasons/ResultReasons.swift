@@ -1,6 +1,4 @@
 // The messages that explain why a result did not reach a downstream job.
-//
-// A result is a named value that a task prints, as in `::set rows=1200`.
 
 extension Reasons {
     package static let results = ResultReasons()

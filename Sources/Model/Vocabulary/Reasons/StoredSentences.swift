@@ -1,7 +1,4 @@
 // Parsing of stored messages back into the reasons that produced them.
-//
-// A reason is a message's code with the values of its placeholders. A catalogue declares the
-// template (wording) for each code, and a relayed reason wraps text that matches no template.
 
 /// Parses the messages of one catalogue, which members of every release store as plain text.
 ///

@@ -22,7 +22,6 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
         var forms: [String] = []
     }
 
-    /// The template's source text.
     package let text: String
     /// The template split at `[[` and `]]`.
     ///

@@ -1,5 +1,3 @@
-// How much of a limited resource one tenant, and one of its jobs or callers, may have.
-
 /// The rule that keeps one holder from using up what many share; it needs no setting.
 ///
 /// A tenant may hold what the other tenants leave, except for a reserve. The same holds for each

@@ -1,5 +1,3 @@
-// Who holds the places of a shared resource.
-
 /// Counts places by tenant, and by the tenant's jobs or callers; ``FairShare`` judges the counts.
 package struct Occupancy: Sendable {
     package struct Holder: Hashable, Sendable {

@@ -1,8 +1,8 @@
 // Chooses which version of an application may run a timer during a rolling deployment.
 //
-// A timer is a one-off start of a job, with a payload that older code may be unable to read. It
-// therefore waits for a worker (a process of the application) whose build number is at least that
-// of the code that set it. After a time limit, an older build may make any attempt but the last.
+// Older code may be unable to read a timer's payload. A timer therefore waits for a worker whose
+// build is at least that of the code that set it. After a time limit, an older build may make any
+// attempt but the last.
 
 /// Whether a timer may run on an older build than the one that has set it.
 package enum BuildFallback: String, Sendable {

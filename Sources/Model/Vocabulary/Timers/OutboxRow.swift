@@ -1,6 +1,4 @@
-// A row of an application's outbox table, and what became of it.
-
-/// A request to change one timer, which an application has committed to its own database.
+/// A request to change one timer, which an application has committed to its own outbox table.
 ///
 /// Its cells are unchecked text, as the database has returned them.
 package struct OutboxRow: Equatable, Sendable {

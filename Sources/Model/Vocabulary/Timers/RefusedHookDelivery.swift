@@ -1,7 +1,7 @@
 // A webhook request with valid credentials that its job could not use.
 //
-// Webhook requests are stored as timers, the one-off starts of a job. An unusable request is stored
-// as a failed timer, so that it can be retried once the job has been corrected.
+// Webhook requests are stored as timers. An unusable one is stored as a failed timer, so that it
+// can be retried once the job has been corrected.
 
 /// What a failed timer keeps of a refused webhook request, so that it can be evaluated again.
 ///

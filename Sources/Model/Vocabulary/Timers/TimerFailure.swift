@@ -1,4 +1,4 @@
-// Failure labels by which timers (one-off starts of a job) are grouped and filtered.
+// Failure labels by which timers are grouped and filtered.
 
 /// The reason why a timer has failed, has expired, or is being retried.
 package struct TimerFailure: Equatable, Sendable {
@@ -6,7 +6,6 @@ package struct TimerFailure: Equatable, Sendable {
 
     /// A short text that timers with the same problem share, such as `HTTP 429`.
     package let label: String
-    /// The complete message for this timer.
     package let message: String
 
     init(_ label: String, message: String? = nil) {

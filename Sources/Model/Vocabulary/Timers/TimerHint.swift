@@ -1,6 +1,4 @@
-// A notification of timers that will be due before nodes would find them by polling.
-
-/// Notifies other nodes that some of a job's timers (one-off delayed starts) are due soon.
+/// Tells other nodes that some of a job's timers are due before polling would find them.
 package struct TimerHint: Equatable, Sendable {
     package let job: UID
     /// The earliest due time, on the store's clock.

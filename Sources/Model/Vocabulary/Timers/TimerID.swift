@@ -1,4 +1,4 @@
-// The identifiers of timers (one-off starts of a job), and the hashes by which they are looked up.
+// The identifiers of timers, and the hashes by which they are looked up.
 
 /// The caller's name for one timer of a job; two keys are the same only byte for byte.
 package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible {

@@ -48,7 +48,6 @@ package struct HookSpec: Hashable, Sendable {
     package var parameters: [String: HookSelector] = [:]
     /// The part of a request that names its timer's group.
     package var group: HookSelector?
-    /// Whether the task gets the body.
     package var passesBody = true
 
     package init() {}
