@@ -8,7 +8,8 @@ extension Schedule {
 
     /// Splits a schedule list into its members, or returns `text` alone.
     package static func alternatives(in text: String) -> [String] {
-        guard text.utf8.count <= 1_024, text.utf8.contains(UInt8(ascii: "|")) else { return [text] }
+        guard text.utf8.count <= ScheduleReader.maximumLength, text.utf8.contains(UInt8(ascii: "|"))
+        else { return [text] }
         return text.split(separator: separator, omittingEmptySubsequences: false).map(String.init)
     }
 
@@ -32,9 +33,8 @@ extension [Schedule] {
     ///
     /// - Complexity: O(fire times of all but the most frequent schedule).
     func countDistinct(in range: Range<Instant>) -> Int {
-        let ranked = map { (schedule: $0, count: $0.count(in: range)) }.sorted {
-            $0.count > $1.count
-        }
+        let ranked = map { (schedule: $0, count: $0.count(in: range)) }
+            .sorted { $0.count > $1.count }
         var total = ranked.first?.count ?? 0
         for index in ranked.indices.dropFirst() {
             total += ranked[index].schedule.fires(in: range).count { fire in

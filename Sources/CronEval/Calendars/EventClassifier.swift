@@ -1,8 +1,6 @@
-// Converts the events of an iCalendar file to compact lists of included and excluded days.
-
 package import Vocabulary
 
-/// Classifies the events of one file as included or excluded days.
+/// Converts the events of an iCalendar file to compact lists of included and excluded days.
 package struct EventClassifier {
     /// How many years ahead to list events whose date varies from year to year.
     private static let years = 50
@@ -112,7 +110,7 @@ package struct EventClassifier {
         var members: [String: Value] = [:]
         for (name, events) in [("include", included), ("exclude", excluded)] where !events.isEmpty {
             let texts = Set(events.flatMap { entries(of: $0, through: last) }.map(\.description))
-            members[name] = .array(texts.sorted().map { .string($0) })
+            members[name] = .of(texts.sorted())
         }
         return members
     }

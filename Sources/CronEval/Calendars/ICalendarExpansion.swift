@@ -1,8 +1,6 @@
-// Expands parsed iCalendar events into their days.
-
 internal import Vocabulary
 
-/// Converts a file's entries to all-day events, one at a time.
+/// Expands an iCalendar file's entries to all-day events with their days, one at a time.
 ///
 /// An entry is an event's raw properties. An override is an entry with a RECURRENCE-ID, which
 /// replaces one occurrence of the series that has the same UID.
@@ -214,7 +212,7 @@ struct ICalendarExpansion {
                 return nil
             case .rule(let rule, let remarks):
                 for note in remarks { notes.add(note.kind, line: property.line, note.text) }
-                if rule.until.map({ $0 >= start }) ?? true { endsBeforeStart = false }
+                if rule.until.isNil(orAtLeast: start) { endsBeforeStart = false }
                 var scan = ICalendarScan(rule, from: start, length: length, budget: budget)
                 starts.formUnion(try scan.days())
             }

@@ -1,12 +1,9 @@
-// Finds the days of a recurrence rule, month by month.
-
 internal import Vocabulary
 
-/// One search for the days on which one event recurs by one rule.
+/// One search, month by month, for the days on which one event recurs by one rule.
 struct ICalendarScan {
     private let rule: ICalendarRule
     private let budget: ICalendarBudget
-    /// The event's start date.
     private let start: CivilDate
     private let startDay: Int64
     /// The length of each occurrence, in days.
@@ -72,9 +69,8 @@ struct ICalendarScan {
             ? max(startDay, ICalendarExpansion.bounds.lowerBound - length) : startDay
         let day = rule.frequency == .weekly ? earliest - 6 : earliest
         let date = CivilDate(daysSinceEpoch: day)
-        return Month(
-            index: Int64(date.year * 12 + (rule.frequency == .yearly ? 0 : date.month - 1))
-        )
+        let monthOfYear = rule.frequency == .yearly ? 0 : date.month - 1
+        return Month(index: Int64(date.year * 12 + monthOfYear))
     }
 
     /// The next month that the interval selects, or `nil` if it selects `month` itself.

@@ -1,5 +1,3 @@
-// Which times of a day a schedule selects.
-
 /// The second, minute and hour fields: a set of times of day, the same on every day.
 ///
 /// Times are wall-clock seconds from midnight, 0 to 86,399. Each mask selects something.
@@ -7,6 +5,8 @@ struct TimePattern: Equatable, Sendable {
     let seconds: UInt64
     let minutes: UInt64
     let hours: UInt32
+
+    static var allHours: UInt32 { 0xFF_FFFF }
 
     /// The earliest selected time.
     var first: Int64 {

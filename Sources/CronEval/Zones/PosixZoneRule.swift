@@ -1,6 +1,4 @@
-// The footer rule of a time zone file, which covers all times after its last transition.
-
-/// A POSIX TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
+/// A zone file's rule after its last transition: a TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
 ///
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
 struct PosixZoneRule: Sendable {
@@ -70,10 +68,8 @@ struct PosixZoneRule: Sendable {
 
     /// The changes after the UTC second `time`, from 1970 at the earliest, to the end of 2200.
     func changes(after time: Int64) -> [(time: Int64, offset: Int64)] {
-        guard let transitions else {
-            // Without daylight saving time, the offset never changes again.
-            return []
-        }
+        // Without daylight saving time, the offset never changes again.
+        guard let transitions else { return [] }
         var changes: [(time: Int64, offset: Int64)] = []
         for year in 1970...2200 {
             let summer = (transitions.toSummer.wall(in: year) - standardOffset, summerOffset)
@@ -130,7 +126,8 @@ struct PosixZoneRule: Sendable {
         /// `,date[/time]`.
         mutating func transition() -> Transition? {
             guard rest.accept(","), let day = day() else { return nil }
-            guard rest.accept("/") else { return Transition(day: day, time: 7_200) }
+            // Without a time, clocks change at 02:00.
+            guard rest.accept("/") else { return Transition(day: day, time: 2 * 3_600) }
             return time(hours: 167).map { Transition(day: day, time: $0) }
         }
 

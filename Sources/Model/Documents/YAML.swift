@@ -1,5 +1,3 @@
-// YAML to and from values.
-
 package import Vocabulary
 
 /// Reads and writes the subset of YAML 1.2 that is equivalent to JSON.
@@ -15,7 +13,7 @@ package enum YAML {
     /// - SeeAlso: YAML 1.2.2, section 5.2 for byte order marks, 10.3 for the core schema.
     package static func parse(
         _ bytes: [UInt8],
-        limit: Int = 4 << 20,
+        limit: Int = DocumentLimits.defaultBytes,
         texts: TextFields = .none
     ) throws(DocumentError) -> [Value] {
         try DocumentLimits.checkSize(of: bytes, limit: limit)

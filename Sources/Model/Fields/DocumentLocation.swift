@@ -1,9 +1,10 @@
-// The location of a value in the document that is being decoded.
-
 package import Vocabulary
 
 /// A location in a document, at which errors can be reported.
 package struct DocumentLocation {
+    /// The list of fields is long, so only this many errors about unknown names repeat it.
+    private static let errorsWithFieldList = 10
+
     package let context: DecodingContext
     private let parent: String
     /// The last path component; separate from `parent`, since most locations never need a pointer.
@@ -18,14 +19,12 @@ package struct DocumentLocation {
     /// The location as a JSON pointer.
     package var pointer: String { component.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
 
-    /// The place of a member.
     package subscript(name: String) -> Self {
         var member = Self(pointer, in: context)
         member.component = name
         return member
     }
 
-    /// The place of an element.
     package subscript(index: Int) -> Self { self[String(index)] }
 
     /// Reports an error at this location: what is wrong, and what to write instead.
@@ -76,8 +75,8 @@ package struct DocumentLocation {
         guard context.collectsErrors else { return members }
         let unknownNames = members.keys.filter { !known.contains($0) }
         for (index, name) in unknownNames.sorted().enumerated() where context.collectsErrors {
-            // The list of fields is long, so it is not repeated for every one of many errors.
-            self[name].report(known.unknownFieldError(of: name, listsFields: index < 10))
+            let listsFields = index < Self.errorsWithFieldList
+            self[name].report(known.unknownFieldError(of: name, listsFields: listsFields))
         }
         return members
     }

@@ -102,7 +102,6 @@ extension DatedCalendar.Era: Document {
 }
 
 extension Format<UInt8> {
-    /// The bits of ``DayCalendar/weekdays``.
     fileprivate static var weekdays: Self {
         // Workday calendars begin the week on Monday.
         let names = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
@@ -127,9 +126,8 @@ extension Format {
     ) -> Self where Content == [Entry] {
         // The count is checked below, with a message that explains which entries count.
         let texts = Format<[String]>.strings(count: .max, bytes: Limits.calendarEntryBytes)
-        return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: capacity)) {
-            value,
-            location in
+        let shape = Shape.list(of: .text(bytes: Limits.calendarEntryBytes), count: capacity)
+        return Self(shape) { value, location in
             guard let valid = texts.read(value, location).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
             guard location.require(valid.count <= capacity, tooMany) else { return nil }

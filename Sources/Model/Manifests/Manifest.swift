@@ -1,9 +1,7 @@
-// A manifest: a spec and the envelope fields around it.
-
 package import Fields
 package import Vocabulary
 
-/// One input document of `rota apply`.
+/// One input document of `rota apply`: a spec and the envelope fields around it.
 package struct Manifest: Equatable, Sendable {
     /// What a manifest is about, as its `kind` says.
     package enum Subject: CaseIterable, Hashable, Sendable {
@@ -23,7 +21,6 @@ package struct Manifest: Equatable, Sendable {
             self = subject
         }
 
-        /// The value of the `kind` field.
         package var kindName: String {
             switch self {
             case .tenant: "tenant"
@@ -53,6 +50,9 @@ package struct Manifest: Equatable, Sendable {
         key: Key.kind.rawValue,
         Subject.allCases.map { Shape.Variant(word: $0.kindName, fields: $0.fields) }
     )
+
+    /// The maximum total JSON size of the manifests of one apply, which form one request body.
+    package static let applyBytes = 4 << 20
 
     package let subject: Subject
     /// The name; only a tenant's manifest may omit it.
@@ -90,7 +90,6 @@ package struct Manifest: Equatable, Sendable {
 }
 
 extension Manifest.Subject {
-    /// All fields that its manifests may have.
     var fields: [FieldDescription] {
         Manifest.Key.allCases.compactMap(field)
             + ObjectDocument.readOnlyFields.map {
@@ -104,7 +103,7 @@ extension Manifest.Subject {
         func field(_ shape: Shape, _ help: String) -> FieldDescription {
             FieldDescription(key.rawValue, shape, isRequired ? .required : .optional, help: help)
         }
-        let name = Shape.text(bytes: 127)
+        let name = Shape.text(bytes: ObjectKey.nameBytes)
         return switch (key, self) {
         case (.kind, _): field(.word([kindName]), "The kind of object; `job` by default.")
         case (.name, .tenant):

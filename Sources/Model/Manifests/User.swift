@@ -1,15 +1,12 @@
-// A person who may sign in.
-
 package import Fields
 package import Vocabulary
 
-/// A person's name, preferences and roles; nothing here is secret.
+/// The name, preferences and roles of a person who may sign in; nothing here is secret.
 package struct User: Equatable, Sendable {
     package private(set) var name = ""
     package var mail: String?
     package var language: String?
     package var zone: String?
-    /// The user's role in each tenant.
     package var roles: [String: Role] = [:]
     /// For each tenant in which the role covers only one app's jobs, that app.
     package var apps: [String: String] = [:]
@@ -22,7 +19,7 @@ package struct User: Equatable, Sendable {
     package init(name: String) throws(Problem) {
         guard Self.isValid(name: name) else {
             let shown = Value.string(name).forDisplay
-            let advice = "up to 100 of a-z, 0-9 and . _ @ + -"
+            let advice = "up to \(Self.nameBytes) of a-z, 0-9 and . _ @ + -"
             throw .field("name", Reasons.validation.wrongValue(shown, advice))
         }
         self.name = name
@@ -40,10 +37,11 @@ package struct User: Equatable, Sendable {
     }
 
     private static let limitedKey = "limited"
+    private static let nameBytes = 100
 
     /// Whether `name` is `[a-z0-9][a-z0-9._@+-]{0,99}`.
     package static func isValid(name: String) -> Bool {
-        name.utf8.count <= 100 && name.utf8.first?.isLowercaseOrDigit == true
+        name.utf8.count <= nameBytes && name.utf8.first?.isLowercaseOrDigit == true
             && name.utf8.allSatisfy { $0.isLowercaseOrDigit || "._@+-".utf8.contains($0) }
     }
 

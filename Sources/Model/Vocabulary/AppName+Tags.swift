@@ -1,8 +1,7 @@
 // Parsing of the node tags that advertise which applications have workers at a node.
 //
-// A worker is an application's process that takes runs. The tag `app.NAME` holds the workers'
-// highest build number, and `gone.NAME` the time at which the last one left. Outside the default
-// tenant, `NAME` is written as `TENANT:NAME`.
+// The tag `app.NAME` holds the workers' highest build number, and `gone.NAME` the time at which the
+// last one left. Outside the default tenant, `NAME` is written as `TENANT:NAME`.
 
 extension AppName {
     /// Parses the tag by which a node says that it has, or had, an app's workers; otherwise `nil`.
@@ -15,7 +14,7 @@ extension AppName {
             self.init(String(qualified[colon...].dropFirst()), in: String(qualified[..<colon]))
         } else {
             guard Int(value) != nil || Instant(rfc3339: value) != nil else { return nil }
-            self.init(String(qualified), in: "default")
+            self.init(String(qualified), in: ObjectKey.defaultTenant)
         }
         guard tag == self.tag || tag == goneTag else { return nil }
     }

@@ -1,6 +1,4 @@
-// The compiler from a regular expression to its matching steps.
-
-/// A recursive descent over the expression; groups nest at most 20 deep.
+/// Compiles a regular expression to matching steps by recursive descent, at most 20 groups deep.
 struct BytePatternReader {
     private typealias Step = BytePattern.Step
 
@@ -123,11 +121,11 @@ struct BytePatternReader {
         throw validationError("invalid repeat count; write counts such as {3}, {2,} or {2,5}")
     }
 
-    /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.
+    /// Parses a repeat count, capped at the step limit, which already makes a pattern too long.
     private mutating func number() -> Int? {
         var value: Int?
-        while let next, ByteSet.digits.contains(next) {
-            value = min(1_000, (value ?? 0) * 10 + Int(next - 0x30))
+        while let next, next.isDigit {
+            value = min(BytePattern.stepLimit, (value ?? 0) * 10 + Int(next - 0x30))
             position += 1
         }
         return value

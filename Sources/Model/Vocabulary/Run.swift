@@ -1,6 +1,4 @@
 // The records of runs: their keys, causes, states and outcomes.
-//
-// A node claims a run in the shared store under its session, a lease that it keeps renewing.
 
 /// Identifies a run by what was scheduled, never by the time at which a node noticed it.
 package struct RunKey: Hashable, Sendable, CustomStringConvertible {
@@ -86,14 +84,7 @@ extension Cause {
     }
 
     /// Whether this is an additional attempt under the job's retry or node loss policy.
-    package var isFurtherAttempt: Bool {
-        switch self {
-        case .retry, .nodeLoss: true
-        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .shard, .timer,
-            .webhook:
-            false
-        }
-    }
+    package var isFurtherAttempt: Bool { previousRun != nil }
 
     package var isBackfill: Bool { if case .backfill = self { true } else { false } }
     package var timer: TimerKey? { if case .timer(let key) = self { key } else { nil } }

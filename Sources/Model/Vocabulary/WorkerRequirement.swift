@@ -1,7 +1,4 @@
 // A job's requirements on workers, and a worker's free capacity.
-//
-// A worker is an application's process that polls a node for runs. Its handlers are the functions
-// that jobs can call, and its build number grows with each release of the application.
 
 /// An application of one tenant.
 package struct AppName: Hashable, Sendable {
@@ -23,7 +20,7 @@ package struct AppName: Hashable, Sendable {
     /// A node whose last worker has gone has this tag for a day; its value says when.
     package var goneTag: String { "gone." + qualified }
 
-    private var qualified: String { tenant == "default" ? name : "\(tenant):\(name)" }
+    private var qualified: String { tenant == ObjectKey.defaultTenant ? name : "\(tenant):\(name)" }
 }
 
 /// Which workers can run a job.

@@ -1,8 +1,6 @@
-// Validation and topological ordering of jobs that are linked by `after`; pure.
-
 package import Vocabulary
 
-/// A validated graph of jobs that are connected by `after`.
+/// A validated graph of jobs that are connected by `after`, in topological order.
 ///
 /// A chain is one first job, and the jobs without a schedule (followers) that run after it.
 package struct JobGraph: Sendable {
@@ -83,9 +81,7 @@ package struct JobGraph: Sendable {
 
     private func pathToRoot(from name: String) -> [String] {
         guard chainRoots[name] != name, let next = members[name]?.job.spec.flow.after.keys.min()
-        else {
-            return [name]
-        }
+        else { return [name] }
         return [name] + pathToRoot(from: next)
     }
 

@@ -1,10 +1,8 @@
-// Checks that a job's schedule and time zone are valid, and that the job will ever be due.
-
 internal import CronEval
 internal import Fields
 internal import Vocabulary
 
-/// Validates a schedule, and reports errors at its location in the document.
+/// Checks that a job's schedule and time zone are valid, and that the job will ever be due.
 enum ScheduleCheck {
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///
@@ -90,9 +88,8 @@ enum ScheduleCheck {
         _ members: MappingMembers<ScheduleRules>
     ) {
         if rules.calendar?.shift != nil, body.hasPrefix("@every") {
-            members.location(of: \.calendar)[CalendarUse.name(of: \.shift)].report(
-                Reasons.jobs.shiftWithoutDays()
-            )
+            let location = members.location(of: \.calendar)[CalendarUse.name(of: \.shift)]
+            location.report(Reasons.jobs.shiftWithoutDays())
         }
         if rules.clockChanges != .standard,
             let word = ["@every", "@at"].first(where: body.hasPrefix)
@@ -118,10 +115,7 @@ enum ScheduleCheck {
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)
-            location.report(
-                error.reason,
-                span: error.length > 0 ? start..<start + error.length : nil
-            )
+            location.report(error.reason, span: (start..<start + error.length).nonEmpty)
         }
     }
 }

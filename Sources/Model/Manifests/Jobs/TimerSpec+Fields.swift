@@ -1,17 +1,19 @@
-// The manifest fields for a job's timers (one-off starts, each with a key) and for its webhook.
+// The manifest fields for a job's timers and for its webhook.
 
 package import Fields
 internal import Messages
 package import Vocabulary
 
 extension TimerSpec: Document {
+    private static let longestDuration = Duration.seconds(400 * 86_400)
+
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
         Field(
             "keep",
             \.keep,
-            .duration(in: shortestKeep...(.seconds(400 * 86_400))),
+            .duration(in: shortestKeep...longestDuration),
             help: """
                 How long the key of a done, cancelled or expired timer cannot start another run. \
                 Done and cancelled timers are then removed; expired ones stay.
@@ -20,7 +22,7 @@ extension TimerSpec: Document {
         Field(
             "deadline",
             \.deadline,
-            .duration(in: .seconds(1)...(.seconds(400 * 86_400))),
+            .duration(in: .seconds(1)...longestDuration),
             help:
                 "How late a timer may start before it expires. By default, timers never expire.",
             example: "1h"
@@ -50,8 +52,7 @@ extension HookSpec: Document {
         Field(
             "secret",
             \.secret,
-            .objectName(advice: "the name of a secret, as in rota secret list")
-                .described(as: .scalar(bytes: 127)),
+            secretName,
             help: "The name of the tenant's secret that signs requests, or that is their token.",
             example: "github-hook"
         )
@@ -59,15 +60,14 @@ extension HookSpec: Document {
         Field(
             "previous_secret",
             \.previousSecret,
-            .objectName(advice: "the name of a secret, as in rota secret list")
-                .described(as: .scalar(bytes: 127)),
+            secretName,
             help: "The name of a second secret that is accepted while you change the secret.",
             example: "github-hook-old"
         ),
         Field(
             "header",
             \.header,
-            .parsed(.scalar(bytes: 200), advice: "the name of a header") {
+            .parsed(.scalar(bytes: HookSelector.byteLimit), advice: "the name of a header") {
                 HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }
             },
             help:
@@ -132,13 +132,22 @@ extension HookSpec: Document {
             example: false
         ),
     ])
+
+    private static let secretName = Format<String>
+        .objectName(advice: "the name of a secret, as in rota secret list")
+        .described(as: .scalar(bytes: ObjectKey.nameBytes))
 }
 
 extension Format<HookSelector> {
     fileprivate static let advice = "the name of a header, or a JSON pointer such as /data/id"
 
     fileprivate static var headerOrPointer: Self {
-        .parsed(.scalar(bytes: 200), advice: advice, parse: HookSelector.init, text: \.text)
+        .parsed(
+            .scalar(bytes: HookSelector.byteLimit),
+            advice: advice,
+            parse: HookSelector.init,
+            text: \.text
+        )
     }
 }
 
@@ -155,15 +164,12 @@ extension Format<[HookSelector: [String]]> {
             } shorten: {
                 $0.count == 1 ? $0.first : nil
             }
-        let texts = Format<[String: [String]]>.map(of: values, count: 16) {
-            name,
-            _ in
+        let texts = Format<[String: [String]]>.map(of: values, count: 16) { name, _ in
             HookSelector(name) == nil ? "write " + Format<HookSelector>.advice : nil
         }
-        return texts.converted { texts, _ in
-            Dictionary(texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }) {
-                $1
-            }
+        return texts.mapped { texts in
+            let pairs = texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }
+            return Dictionary(pairs) { $1 }
         } back: {
             Dictionary($0.map { ($0.text, $1) }) { $1 }
         }

@@ -1,7 +1,4 @@
 // The fields of the tasks that are carried out elsewhere: `worker`, `executor` and `ping`.
-//
-// A worker task calls a function (handler) in an application, and an executor task does so by
-// XXL-JOB's protocol. A ping task only monitors external work, which reports to it over HTTP.
 
 internal import CronEval
 package import Fields
@@ -114,7 +111,7 @@ extension FieldTable {
         let appField = Field(
             "app",
             app,
-            .text(bytes: 127),
+            .text(bytes: ObjectKey.nameBytes),
             traits,
             help: "The application that runs the task.",
             example: "billing"

@@ -62,7 +62,9 @@ extension PodTask: Document {
             help: "How long the Pod of a failed run is kept for inspection. By default, it is not.",
             example: "1h"
         ),
-        environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),
+        environmentField(\.environment),
+        successField(\.successCodes, .successCodes),
+        skipField(\.skipCodes),
     ]
 
     private static let metadataFields: [Field<Self>] = [
@@ -103,6 +105,6 @@ extension PodTask: Document {
 
 extension Format<String> {
     fileprivate static var kubernetesName: Self {
-        text(bytes: 63).only("a name of a-z, 0-9 and -", where: PodSite.isName)
+        text(bytes: PodSite.nameBytes).only("a name of a-z, 0-9 and -", where: PodSite.isName)
     }
 }

@@ -1,7 +1,4 @@
 // Parsing of stored messages back into the reasons that produced them.
-//
-// A reason is a message's code with the values of its placeholders. A catalogue declares the
-// template (wording) for each code, and a relayed reason wraps text that matches no template.
 
 /// Parses the messages of one catalogue, which members of every release store as plain text.
 ///
@@ -18,9 +15,8 @@ package struct StoredSentences: Sendable {
     /// `formerly` has the wording that earlier releases stored, by reason code.
     package init(of catalogue: some Catalogue, formerly: [String: Wording] = [:]) {
         forms = catalogue.declarations.flatMap { declaration in
-            [declaration.wording, formerly[declaration.code]].compactMap(\.self).map {
-                ($0, declaration)
-            }
+            let wordings = [declaration.wording, formerly[declaration.code]].compactMap(\.self)
+            return wordings.map { ($0, declaration) }
         }
     }
 

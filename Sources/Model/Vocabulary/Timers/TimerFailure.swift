@@ -1,4 +1,4 @@
-// Failure labels by which timers (one-off starts of a job) are grouped and filtered.
+// Failure labels by which timers are grouped and filtered.
 
 /// The reason why a timer has failed, has expired, or is being retried.
 package struct TimerFailure: Equatable, Sendable {
@@ -6,7 +6,6 @@ package struct TimerFailure: Equatable, Sendable {
 
     /// A short text that timers with the same problem share, such as `HTTP 429`.
     package let label: String
-    /// The complete message for this timer.
     package let message: String
 
     init(_ label: String, message: String? = nil) {
@@ -21,14 +20,9 @@ package struct TimerFailure: Equatable, Sendable {
         let words = message.prefix { !$0.isNewline }.split(separator: " ").map { word in
             word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
         }
-        self.init(
-            String(
-                (words.allSatisfy { $0 == "*" } ? words[...] : words.drop { $0 == "*" }).joined(
-                    separator: " "
-                ).sanitized.prefix(Self.labelLength)
-            ),
-            message: message
-        )
+        let fromFirstWord = words.drop { $0 == "*" }.nonEmpty ?? words[...]
+        let label = fromFirstWord.joined(separator: " ").sanitized
+        self.init(String(label.prefix(Self.labelLength)), message: message)
     }
 
     /// Whether the label or the message contains `text` as whole words, ignoring case.
@@ -74,7 +68,7 @@ extension TimerRecord {
             return TimerFailure("waits for build \(plan.build)", message: last?.ending.text)
         }
         guard let last, !last.ending.isPostponement else { return nil }
-        let message = last.ending.text.isEmpty ? nil : last.ending.text
+        let message = last.ending.text.nonEmpty
         guard last.state == .failed else {
             return TimerFailure(last.state.rawValue, message: message)
         }
