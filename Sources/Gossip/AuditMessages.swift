@@ -68,7 +68,7 @@ extension ByteWriter {
     mutating func chunk(_ value: SnapshotChunk) {
         put(value.position)
         put(value.tombstoneCutoff)
-        put(byte: value.isLast ? 1 : 0)
+        put(value.isLast)
         put(unsigned: value.count)
         put(value.digest)
         put(value.rows)

@@ -124,9 +124,9 @@ package enum ClusterFeature: CaseIterable, Sendable {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .extendedQuotas, .attachedFiles, .recreatedTenants, .applySets,
-            .storedSecrets,
-            .channelFields, .incidentKinds, .serialChains, .scheduledPauses, .timers, .fallbacks,
-            .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
+            .storedSecrets, .channelFields, .incidentKinds, .serialChains, .scheduledPauses,
+            .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
+            .containers:
             Release(0, 3, 0)
         case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs, .scopedCookies, .joinTokens, .signedRequests, .extendedHooks,
@@ -147,15 +147,12 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets, .extendedHooks, .cancelledTimes, .reopenedTimes: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
             .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains,
-            .scheduledPauses,
-            .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
-            .containers,
-            .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .signedRequests,
-            .multilineParameters, .containerOptions, .keptPods, .forbiddenRepetition,
-            .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .extendedJobFields, .secretURLs, .personalAccess,
-            .outboxes, .timerGroups:
+            .scheduledPauses, .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns,
+            .manualExecutors, .containers, .pauseOwners, .outageGrace, .cycles, .renames,
+            .extendedPlaceholders, .exactPayloads, .shebangs, .scopedCookies, .joinTokens,
+            .signedRequests, .multilineParameters, .containerOptions, .keptPods,
+            .forbiddenRepetition, .problemReports, .clusterHold, .backupTokens, .jobSelectors,
+            .extendedJobFields, .secretURLs, .personalAccess, .outboxes, .timerGroups:
             false
         }
     }

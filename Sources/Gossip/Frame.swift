@@ -7,42 +7,18 @@ package struct Sender: Equatable, Sendable {
     package var name: NodeName
     package var bootEpoch: UInt64
     package var position: Position
-    package var health: PeerHealth
-
-    package init(
-        name: NodeName,
-        bootEpoch: UInt64,
-        position: Position,
-        health: PeerHealth = PeerHealth()
-    ) {
-        self.name = name
-        self.bootEpoch = bootEpoch
-        self.position = position
-        self.health = health
-    }
+    package var health = PeerHealth()
 }
 
 /// A peer's current health, piggybacked on its own messages and never relayed by others.
 package struct PeerHealth: Equatable, Sendable {
-    package var load: MemberLoad
+    package var load = MemberLoad()
     /// The peer's local health score, from 0 (healthy) to 8.
-    package var healthScore: UInt8
+    package var healthScore: UInt8 = 0
     /// A digest of the members it considers present; equal on peers with the same view.
-    package var rosterDigest: UInt64
+    package var rosterDigest: UInt64 = 0
     /// The wall clock time of a response, in whole milliseconds; `nil` in other messages.
     package var wallClock: Instant?
-
-    package init(
-        load: MemberLoad = MemberLoad(),
-        healthScore: UInt8 = 0,
-        rosterDigest: UInt64 = 0,
-        wallClock: Instant? = nil
-    ) {
-        self.load = load
-        self.healthScore = healthScore
-        self.rosterDigest = rosterDigest
-        self.wallClock = wallClock
-    }
 }
 
 /// A membership update about one member.
@@ -105,11 +81,6 @@ package struct RosterSnapshot: Equatable, Sendable {
 
     package var sender: Sender
     package var statements: [Statement]
-
-    package init(sender: Sender, statements: [Statement]) {
-        self.sender = sender
-        self.statements = statements
-    }
 }
 
 /// An eight-byte hash of each member that a peer considers present, for finding differences.
@@ -118,12 +89,6 @@ package struct RosterDigest: Equatable, Sendable {
     /// The sender's statement about itself, since the receiver may not know it yet.
     package var statement: Statement
     package var hashes: [UInt64]
-
-    package init(sender: Sender, statement: Statement, hashes: [UInt64]) {
-        self.sender = sender
-        self.statement = statement
-        self.hashes = hashes
-    }
 }
 
 /// A request from one peer to another over a stream.

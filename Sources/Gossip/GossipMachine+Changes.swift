@@ -60,8 +60,7 @@ extension GossipMachine {
             return install(at: now)
         case .refused(let position, let revision):
             recordProgress(position)
-            quarantine(revision, at: now)
-            return
+            return quarantine(revision, at: now)
         case .failed(let position):
             recordProgress(position)
             changes.dropHeld()
@@ -236,7 +235,10 @@ extension GossipMachine {
     /// Asks a peer for the missing batches when due; a timed-out request is repeated by stream.
     mutating func repairIfDue(at now: MonotonicInstant) {
         if case .requesting(let source, _, let until) = changes.repair, until <= now {
-            return fallBackToStream(from: source)
+            // The peer's release may lack datagram requests.
+            changes.unresponsivePeer = source
+            applyNext()
+            return fetch(from: source)
         }
         guard case .waiting(let until, let preferred) = changes.repair, until <= now else {
             return
@@ -261,7 +263,7 @@ extension GossipMachine {
     }
 
     /// Requests the missing batches from `source` over a stream.
-    mutating func fetch(from source: PeerAddress) {
+    private mutating func fetch(from source: PeerAddress) {
         changes.repair = .fetching
         exchange(
             .pull(after: changes.applied.revision),

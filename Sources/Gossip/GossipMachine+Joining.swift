@@ -87,7 +87,7 @@ extension GossipMachine {
     /// Replies with the statements that the requester lacks, and the hashes of those we lack.
     mutating func respond(_ theirs: RosterDigest, request: UInt64, at now: MonotonicInstant) {
         let snapshot = RosterSnapshot(sender: theirs.sender, statements: [theirs.statement])
-        _ = mergeRoster(snapshot, at: now)
+        mergeRoster(snapshot, at: now)
         let known = Set(theirs.hashes)
         // A peer that knows no members yet also receives the failed and departed ones.
         let isNew = known.count <= 1

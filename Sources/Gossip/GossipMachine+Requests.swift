@@ -68,11 +68,8 @@ extension GossipMachine {
 
     mutating func requestChanges(from source: PeerAddress, at now: MonotonicInstant) {
         let revision = changes.applied.revision
-        changes.repair = .requesting(
-            from: source,
-            before: revision,
-            until: now + Self.responseTimeout
-        )
+        let deadline = now + Self.responseTimeout
+        changes.repair = .requesting(from: source, before: revision, until: deadline)
         send([.want(after: revision)], to: source)
     }
 
@@ -91,11 +88,8 @@ extension GossipMachine {
             return
         }
         // Wait for the rest of the response, so that all of it is applied together.
-        changes.repair = .requesting(
-            from: address,
-            before: before,
-            until: now + Self.responseTimeout
-        )
+        let deadline = now + Self.responseTimeout
+        changes.repair = .requesting(from: address, before: before, until: deadline)
     }
 
     /// Applies a completed response, and continues with any peer that has more.
@@ -106,12 +100,5 @@ extension GossipMachine {
         applyNext()
         guard !changes.isApplying else { return }
         continueRepair(from: address, before: before, at: now)
-    }
-
-    /// Falls back to a stream after a timeout; the peer's release may lack datagram requests.
-    mutating func fallBackToStream(from source: PeerAddress) {
-        changes.unresponsivePeer = source
-        applyNext()
-        fetch(from: source)
     }
 }

@@ -301,8 +301,7 @@ package struct GossipMachine: Sendable {
         if hasMemberChanges { outbox.append(.membersChanged) }
         hasMemberChanges = false
         scheduleWake(at: now)
-        defer { outbox = [] }
-        return outbox
+        return Swift.exchange(&outbox, with: [])
     }
 
     /// Rearms the timer if it fired slightly early from rounding, since no other wake-up would

@@ -65,10 +65,8 @@ extension ClusterFeature {
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
             .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
-            .exactPayloads,
-            .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
-            .problemReports, .clusterHold,
-            .backupTokens, .jobSelectors, .personalAccess:
+            .exactPayloads, .shebangs, .scopedCookies, .joinTokens, .cancelledTimes, .reopenedTimes,
+            .problemReports, .clusterHold, .backupTokens, .jobSelectors, .personalAccess:
             false
         }
     }

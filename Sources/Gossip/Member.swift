@@ -97,7 +97,7 @@ package struct Member: Equatable, Sendable {
     /// The member's software release, in human-readable form.
     package var release: String
     /// The newest wire format it reads.
-    package var wireVersion: UInt8
+    package var wireVersion = PacketCodec.version
     /// The version of its time zone data, such as `2026a`; empty if not reported.
     package var zoneData: String
     /// Time zones that jobs name and its host lacks, the first few by name.
@@ -125,7 +125,6 @@ package struct Member: Equatable, Sendable {
         version: MemberVersion,
         position: Position = .start,
         release: String = "",
-        wireVersion: UInt8 = PacketCodec.version,
         zoneData: String = ""
     ) {
         self.name = name
@@ -137,7 +136,6 @@ package struct Member: Equatable, Sendable {
         self.version = version
         self.position = position
         self.release = release
-        self.wireVersion = wireVersion
         self.zoneData = zoneData
     }
 

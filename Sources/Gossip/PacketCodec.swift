@@ -113,12 +113,8 @@ package enum PacketCodec {
         switch type {
         case .ping:
             let number = try body.unsigned("a number")
-            let target = try body.text("a node's name", upTo: WireLimit.name)
-            return .ping(
-                number,
-                target: target.isEmpty ? nil : NodeName(target),
-                from: try body.sender()
-            )
+            let target = try body.text("a node's name", upTo: WireLimit.name).nonEmpty
+            return .ping(number, target: target.map { NodeName($0) }, from: try body.sender())
         case .ack: return .ack(try body.unsigned("a number"), from: try body.sender())
         case .pingRequest:
             let number = try body.unsigned("a number")
@@ -176,7 +172,7 @@ extension ByteWriter {
             put(order.run.text)
             put(order.author)
             put(order.requestedAt)
-            put(byte: order.grace == nil ? 0 : 1)
+            put(order.grace != nil)
             put(order.grace?.milliseconds ?? 0)
         case .settled(let shards):
             put(byte: SignalCode.settled)
@@ -256,10 +252,8 @@ extension ByteReader {
 
     private mutating func outageQuestion() throws(UnreadableValue) -> OutageQuestion {
         let session = SessionID(try number())
-        return OutageQuestion(
-            of: session,
-            at: MonotonicInstant(sinceBoot: .milliseconds(try number()))
-        )
+        let askedAt = MonotonicInstant(sinceBoot: .milliseconds(try number()))
+        return OutageQuestion(of: session, at: askedAt)
     }
 
     private mutating func lastNodes() throws(UnreadableValue) -> [LastNode] {

@@ -69,16 +69,14 @@ extension GossipMachine {
             for target in targets { dispatch(order, to: target, at: now) }
             return
         case .settled(let shards):
-            parts = split(shards, by: Self.shardsPerFrame).map(Signal.settled)
-        case .passed(let shards): parts = split(shards, by: Self.shardsPerFrame).map(Signal.passed)
-        case .ran(let nodes): parts = split(nodes, by: Self.lastNodesPerFrame).map(Signal.ran)
+            parts = shards.slices(ofAtMost: Self.shardsPerFrame).map { .settled(Array($0)) }
+        case .passed(let shards):
+            parts = shards.slices(ofAtMost: Self.shardsPerFrame).map { .passed(Array($0)) }
+        case .ran(let nodes):
+            parts = nodes.slices(ofAtMost: Self.lastNodesPerFrame).map { .ran(Array($0)) }
         case .pendingStarts, .notifier, .timers, .outageQuestion, .outagePromise: parts = [signal]
         }
         for part in parts { send([.signal(0, part, from: me.name)], to: targets.map(\.address)) }
-    }
-
-    private func split<Item>(_ items: [Item], by size: Int) -> [[Item]] {
-        stride(from: 0, to: items.count, by: size).map { Array(items[$0...].prefix(size)) }
     }
 
     private mutating func dispatch(

@@ -27,8 +27,7 @@ extension Roster {
         let held = records[slot].member
         if claimed == held.version { return confirm(slot, by: statement.accuser) }
         if claimed < held.version {
-            let isPresentClaimed = statement.member.isPresent
-            return held.isPresent == isPresentClaimed ? .known : .outdated(held)
+            return held.isPresent == statement.member.isPresent ? .known : .outdated(held)
         }
         if claimed.state == .failed, held.isPresent {
             return downgradeToSuspect(slot, statement, at: now)

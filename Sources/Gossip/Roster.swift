@@ -180,9 +180,7 @@ struct Roster: Equatable, Sendable {
         if before.suspicion == nil, after.suspicion != nil { suspectSlots.append(slot) }
         if before.suspicion != nil, after.suspicion == nil { suspectSlots.removeAll { $0 == slot } }
         if before.member.address != after.member.address {
-            if namesByAddress[before.member.address] == before.member.name {
-                namesByAddress[before.member.address] = nil
-            }
+            forgetAddress(of: before.member)
             namesByAddress[after.member.address] = after.member.name
         }
     }
@@ -204,9 +202,7 @@ struct Roster: Equatable, Sendable {
         removeFromList(of: record)
         digest = digest &- record.rosterHash
         slotsByName[record.member.name] = nil
-        if namesByAddress[record.member.address] == record.member.name {
-            namesByAddress[record.member.address] = nil
-        }
+        forgetAddress(of: record.member)
         suspectSlots.removeAll { $0 == slot }
         let last = records.count - 1
         if slot != last {
@@ -217,6 +213,10 @@ struct Roster: Equatable, Sendable {
             if let suspect = suspectSlots.firstIndex(of: last) { suspectSlots[suspect] = slot }
         }
         records.removeLast()
+    }
+
+    private mutating func forgetAddress(of member: Member) {
+        if namesByAddress[member.address] == member.name { namesByAddress[member.address] = nil }
     }
 
     private mutating func addToList(_ slot: Int) {

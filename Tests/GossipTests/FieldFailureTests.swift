@@ -1,4 +1,4 @@
-import Gossip
+@testable import Gossip
 import GossipSimulator
 import TestSupport
 import Testing

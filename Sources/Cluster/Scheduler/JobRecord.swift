@@ -102,6 +102,8 @@ struct JobRecord: Sendable {
     private static let loadMarkerFlag: UInt64 = 1 << 61
     private static let locationShift: UInt64 = 62
 
+    static var blank: Self { Self(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0)) }
+
     init(key: JobKey, shard: VirtualShard) {
         self.key = key
         state = UInt64(shard.number) << Self.shardShift

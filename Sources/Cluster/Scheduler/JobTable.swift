@@ -137,8 +137,7 @@ struct JobTable: Sendable {
         }
         guard end < UIDTable.limit else { return nil }
         if end & (Self.pageSize - 1) == 0 {
-            let empty = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
-            pages.append(Array(repeating: empty, count: Self.pageSize))
+            pages.append(Array(repeating: .blank, count: Self.pageSize))
         }
         end += 1
         return end - 1
@@ -151,7 +150,7 @@ struct JobTable: Sendable {
         if !overflow.isEmpty { overflow[slot] = nil }
         table.remove(slot, key.hash) { [pages] in Self.hash(of: $0, in: pages) }
         uids.release(key)
-        var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
+        var record = JobRecord.blank
         record.origin = Self.noPlan
         record.links = UInt64(vacant)
         self[record: slot] = record

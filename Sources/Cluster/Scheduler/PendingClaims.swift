@@ -13,9 +13,7 @@ struct Backoff: Sendable {
     private var failures = 0
     private(set) var until: MonotonicInstant?
 
-    func isOver(at now: MonotonicInstant) -> Bool {
-        until.map { $0 <= now } ?? true
-    }
+    func isOver(at now: MonotonicInstant) -> Bool { until.isNil(orAtMost: now) }
 
     mutating func fail(
         at now: MonotonicInstant,

@@ -49,17 +49,13 @@ struct PendingStartTable: Sendable {
             }
         }
         if entries.isEmpty { alarms = BinaryHeap() }
-        for pendingStart in list {
-            if entries[pendingStart.id] == nil {
-                entries[pendingStart.id] = Entry(
-                    pendingStart: pendingStart,
-                    step: .waiting,
-                    at: now
-                )
-                wait(pendingStart.id, .waiting, until: max(pendingStart.notBefore, now))
+        for start in list {
+            if entries[start.id] == nil {
+                entries[start.id] = Entry(pendingStart: start, step: .waiting, at: now)
+                wait(start.id, .waiting, until: max(start.notBefore, now))
             } else {
-                entries[pendingStart.id]?.isListed = true
-                entries[pendingStart.id]?.isListedSinceClaim = true
+                entries[start.id]?.isListed = true
+                entries[start.id]?.isListedSinceClaim = true
             }
         }
     }

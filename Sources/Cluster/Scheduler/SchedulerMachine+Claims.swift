@@ -444,13 +444,11 @@ extension SchedulerMachine {
         case .won, .taken, .disabled:
             // The pending start is claimed, or waits for capacity or for its job to be resumed. The
             // store reports when that changes, whereas polling would never end.
-            let retry = now.wall + stagger * 4
-            return pendingStarts.finishClaim(id, retryAt: retry)
+            return pendingStarts.finishClaim(id, retryAt: now.wall + retryDelay)
         case .overQuota:
             if let entry = pendingStarts.entries[id] { makeReady(entry.pendingStart) }
             return
-        case nil:
-            rest = stagger * 4
+        case nil: rest = retryDelay
         case .stale, .gone:
             jobsToRefresh.append(item.job)
             rest = settings.holdBack

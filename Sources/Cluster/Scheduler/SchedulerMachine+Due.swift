@@ -302,7 +302,7 @@ extension SchedulerMachine {
             let rank = rank(slot, pendingStart: entry.pendingStart)
         else {
             // The job is not known here yet, or this node may not run it.
-            return pendingStarts.wait(id, .waiting, until: now.wall + stagger * 4)
+            return pendingStarts.wait(id, .waiting, until: now.wall + retryDelay)
         }
         if case .waiting = entry.step, rank > 0 {
             let turn = turn(of: slot, due: entry.at, rank: rank, at: now)
@@ -346,8 +346,7 @@ extension SchedulerMachine {
         var actions: [SchedulerAction] = []
         let passed = passedShards.takeUnannounced()
         if !passed.isEmpty { actions.append(.pass(passed)) }
-        if !newLastNodes.isEmpty { actions.append(.ran(newLastNodes)) }
-        newLastNodes = []
+        if !newLastNodes.isEmpty { actions.append(.ran(exchange(&newLastNodes, with: []))) }
         return actions
     }
 

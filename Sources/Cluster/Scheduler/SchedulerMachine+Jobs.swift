@@ -146,7 +146,7 @@ extension SchedulerMachine {
         guard hasChanged else { return }
         reviewLongWaits(at: now)
         auditSlot = 0
-        auditAt = now.monotonic + stagger * 4
+        auditAt = now.monotonic + retryDelay
     }
 
     // MARK: Phases
@@ -345,6 +345,9 @@ extension SchedulerMachine {
             newLastNodes.append(lastNode)
         }
     }
+
+    /// The time in which all nodes have had their turn, since those of rank 3 and later share one.
+    var retryDelay: Duration { stagger * 4 }
 
     /// Adjusts the delay between successive nodes' claims to the measured latency and clock skew.
     mutating func measureStagger() {

@@ -25,8 +25,7 @@ struct Lanes: Sendable {
     }
 
     mutating func removeAllWaiting() -> [ReadyItem] {
-        defer { waiting = [:] }
-        return waiting.sorted { $0.key < $1.key }.flatMap(\.value.all)
+        exchange(&waiting, with: [:]).sorted { $0.key < $1.key }.flatMap(\.value.all)
     }
 }
 
@@ -52,8 +51,7 @@ extension SchedulerMachine {
         var request = pendingClaims.finish(target) ?? ClaimRequest(id: target, sentAt: sentAt)
         request.lane = tenant
         for (subject, item) in moved {
-            let need = jobs.slot(of: item.job).flatMap(worker)
-            request.add(item, of: tenant, about: subject, for: need)
+            request.add(item, of: tenant, about: subject, for: workerRequirement(of: item.job))
         }
         if !request.items.isEmpty { pendingClaims.requests.append(request) }
         return moved.isEmpty ? nil : target

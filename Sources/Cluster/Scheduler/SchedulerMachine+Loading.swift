@@ -162,10 +162,8 @@ extension SchedulerMachine {
     private mutating func spread(of schedule: ScheduleLibrary.Index) -> UInt32 {
         if let known = loading.spreadNumbers[schedule] { return known }
         let number = UInt32(loading.spreads.count)
-        let firsts = Array(
-            repeating: Loading.FirstDue.other,
-            count: plans.schedules.variantCount(of: schedule)
-        )
+        let count = plans.schedules.variantCount(of: schedule)
+        let firsts = Array(repeating: Loading.FirstDue.other, count: count)
         loading.spreads.append(Loading.Spread(schedule: schedule, firsts: firsts))
         loading.spreadNumbers[schedule] = number
         return number
@@ -182,12 +180,12 @@ extension SchedulerMachine {
 
     /// Loads rows in blocks, prefetching the memory that each block needs.
     private mutating func load(_ rows: [JobPage.Row], at now: Moment) {
-        let limit = 64
+        let blockSize = 64
         let fresh = templateRecord(at: now)
         var prepared: [Loading.Row] = []
-        prepared.reserveCapacity(limit)
-        for start in stride(from: 0, to: rows.count, by: limit) {
-            let block = rows[start..<min(start + limit, rows.count)]
+        prepared.reserveCapacity(blockSize)
+        for start in stride(from: 0, to: rows.count, by: blockSize) {
+            let block = rows[start..<min(start + blockSize, rows.count)]
             prepared.removeAll(keepingCapacity: true)
             for row in block {
                 let key = JobKey(high: row.uid.high, low: row.uid.low)
@@ -218,7 +216,7 @@ extension SchedulerMachine {
     /// The template record for new jobs; `nil` if the position does not fit into a record.
     private func templateRecord(at now: Moment) -> JobRecord? {
         let state = JobState(position: now.wall, phase: .unread)
-        var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
+        var record = JobRecord.blank
         guard record.pack(state) == nil else { return nil }
         record.loadMarker = loading.generation
         return record

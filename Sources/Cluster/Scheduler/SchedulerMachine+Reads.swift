@@ -31,9 +31,7 @@ extension SchedulerMachine {
         }
         pendingReads.removeFirst(taken)
         readUnread(into: &uids, at: now)
-        return stride(from: 0, to: uids.count, by: settings.readBatch).map {
-            .readCursors(Array(uids[$0...].prefix(settings.readBatch)))
-        }
+        return uids.slices(ofAtMost: settings.readBatch).map { .readCursors(Array($0)) }
     }
 
     private mutating func beginRead(_ slot: JobSlot, at now: Moment) -> UID {

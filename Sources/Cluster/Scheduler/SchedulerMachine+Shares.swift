@@ -20,10 +20,8 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: job), let holder = holder(of: job) else { return forTimers }
         let ofAll = room(of: slot, as: holder, free: free).count
         guard worker(of: slot) == nil else { return ofAll }
-        return min(
-            ofAll,
-            fairShare.room(holding: held(\.ofTimers, by: holder), free: forTimers).count
-        )
+        let ofTimers = fairShare.room(holding: held(\.ofTimers, by: holder), free: forTimers).count
+        return min(ofAll, ofTimers)
     }
 
     /// How many more runs of a job may be claimed, besides those `planned` for the next claim.
@@ -47,11 +45,9 @@ extension SchedulerMachine {
         guard let workers = workerWaits.allSlots(serving: need) else { return ofNode }
         let isShared = workers.haveOtherHandlers || plans.sharesHandler(plan)
         // A poll tells of no slot that was freed since, and the job's runs may be in other workers.
+        let spare = max(workers.count - own.own, spareSlots(for: need) - planned.ofWorkers.total)
         let ofWorkers = FairShare.runs(amongTenants: false, amongJobs: isShared)
-            .room(
-                holding: own,
-                free: max(workers.count - own.own, spareSlots(for: need) - planned.ofWorkers.total)
-            )
+            .room(holding: own, free: spare)
         return ofWorkers.count < ofNode.count ? ofWorkers : ofNode
     }
 

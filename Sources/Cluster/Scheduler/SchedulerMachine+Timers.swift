@@ -42,7 +42,7 @@ extension SchedulerMachine {
 
     /// Counts timer runs against their workers' free slots, until those are next reported.
     package mutating func count(timerRuns runs: Int, of job: UID) {
-        guard let worker = jobs.slot(of: job).flatMap(worker) else { return }
+        guard let worker = workerRequirement(of: job) else { return }
         workerWaits.count(won: runs, of: worker)
     }
 }

@@ -173,8 +173,7 @@ package struct SchedulerMachine: Sendable {
         pruneTurns()
         let claim = nextClaim(at: now)
         let reads = nextReads(at: now)
-        if !jobsToRefresh.isEmpty { actions.append(.refresh(jobsToRefresh)) }
-        jobsToRefresh = []
+        if !jobsToRefresh.isEmpty { actions.append(.refresh(exchange(&jobsToRefresh, with: []))) }
         justWon = HeldSlots()
         actions += claim + reads + settleActions(at: now) + announcements()
         if let wake = nextWake(at: now) { actions.append(.wake(at: wake)) }

@@ -56,27 +56,24 @@ package struct SchedulerSettings: Equatable, Sendable {
 
     /// Returns a message for each violated constraint; empty if the settings are valid.
     package func errors() -> [String] {
-        let constraints: [(holds: Bool, message: String)] = [
-            (
-                stagger >= .milliseconds(10) && stagger <= staggerLimit,
-                "stagger \(stagger) is outside 10 ms to 2 s"
-            ),
-            (
-                (1...100_000).contains(catchUpRate),
-                "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
-            ),
-            (
-                backoffLimit >= backoff,
-                "backoffLimit \(backoffLimit) is less than backoff \(backoff)"
-            ),
-            (firstBatch >= 1, "firstBatch \(firstBatch) is under 1"),
-            (
-                batchLimit >= firstBatch,
-                "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
-            ),
-            (readBatch >= 1, "readBatch \(readBatch) is under 1"),
-            (readLimit >= readBatch, "readLimit \(readLimit) is less than readBatch \(readBatch)"),
-        ]
-        return constraints.filter { !$0.holds }.map(\.message)
+        var errors: [String] = []
+        if stagger < .milliseconds(10) || stagger > staggerLimit {
+            errors.append("stagger \(stagger) is outside 10 ms to 2 s")
+        }
+        if !(1...100_000).contains(catchUpRate) {
+            errors.append("catchUpRate \(catchUpRate) is outside 1 to 100,000 a second")
+        }
+        if backoffLimit < backoff {
+            errors.append("backoffLimit \(backoffLimit) is less than backoff \(backoff)")
+        }
+        if firstBatch < 1 { errors.append("firstBatch \(firstBatch) is under 1") }
+        if batchLimit < firstBatch {
+            errors.append("batchLimit \(batchLimit) is less than firstBatch \(firstBatch)")
+        }
+        if readBatch < 1 { errors.append("readBatch \(readBatch) is under 1") }
+        if readLimit < readBatch {
+            errors.append("readLimit \(readLimit) is less than readBatch \(readBatch)")
+        }
+        return errors
     }
 }

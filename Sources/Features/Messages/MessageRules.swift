@@ -81,10 +81,10 @@ package struct MessageRules: Sendable {
         in tenant: String,
         language: MessageLanguage?
     ) -> MessageTemplate? {
-        let key = use.string.map { ObjectKey(tenant: tenant, kind: .template, name: $0) }
-        guard let key else {
+        guard let name = use.string else {
             return MessageTemplate(TemplateSpec(lenient: use), language: language)
         }
+        let key = ObjectKey(tenant: tenant, kind: .template, name: name)
         return templates[key].map { MessageTemplate($0, language: language) }
     }
 

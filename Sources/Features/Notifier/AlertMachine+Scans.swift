@@ -90,11 +90,8 @@ extension AlertMachine {
             for tenant in problem.tenant.map({ [$0] }) ?? tenants {
                 let topic = Incident.Topic(problem.kind, problem.subject, in: tenant)
                 over.remove(topic)
-                raise(
-                    wait: Incident(topic, since: now, reason: ""),
-                    because: problem.reason,
-                    at: now
-                )
+                let incident = Incident(topic, since: now, reason: "")
+                raise(wait: incident, because: problem.reason, at: now)
             }
         }
         for topic in over { recover(topic, at: now) }
@@ -158,9 +155,8 @@ extension AlertMachine {
             raise(incident(.approval, Reasons.incidents.approvalWanted(run.id)), at: now)
             length = Reasons.incidents.stillWaiting(run.id)
         }
-        guard
-            rules.policies[run.name.tenant]?.contains(where: { $0.kinds.contains(.tooLong) })
-                == true,
+        let policies = rules.policies[run.name.tenant] ?? []
+        guard policies.contains(where: { $0.kinds.contains(.tooLong) }),
             case let tooLong = incident(.tooLong, length), rules.matches(tooLong, at: now)
         else { return }
         raise(tooLong, at: now)

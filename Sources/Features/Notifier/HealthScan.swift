@@ -125,12 +125,8 @@ struct HealthScan {
             let more = names.count > 5 ? names.count - 5 : nil
             let until = jobs.map(\.value).max() ?? now
             let reason = Reasons.overdue.decidedAhead(Array(names.prefix(5)), more, until)
-            let incident = Incident(
-                .init(.decidedAhead, "schedules", in: tenant),
-                since: now,
-                reason: ""
-            )
-            alerts.raise(wait: incident, because: reason, at: now)
+            let topic = Incident.Topic(.decidedAhead, "schedules", in: tenant)
+            alerts.raise(wait: Incident(topic, since: now, reason: ""), because: reason, at: now)
         }
         for topic in alerts.open.keys
         where topic.kind == .decidedAhead && hasSeenAllJobs && byTenant[topic.tenant] == nil {
@@ -235,12 +231,12 @@ struct HealthScan {
         if let wait = job.lateWait, !wait.isImminent, wait.obstacle != .refused(.overlap) {
             alerts.record(wait: wait.reason, due: wait.scheduledTime, of: job.key, at: now)
         }
-        if let wait = job.waits.first(where: { $0.work == .scheduledTime($0.scheduledTime) }) {
-            if wait.since + spec.startDeadline < now {
-                let missed = incident(.notStarted, reason(wait), wait)
-                alerts.raise(modified(missed) { $0.describe(reason(wait)) }, at: now)
-                isListed = true
-            }
+        if let wait = job.waits.first(where: { $0.work == .scheduledTime($0.scheduledTime) }),
+            wait.since + spec.startDeadline < now
+        {
+            let missed = incident(.notStarted, reason(wait), wait)
+            alerts.raise(modified(missed) { $0.describe(reason(wait)) }, at: now)
+            isListed = true
         }
         guard let wait = job.waits.first, !job.hasNode else { return }
         // A start that was queued before its node restarted has not lacked a node all that time.

@@ -15,13 +15,9 @@ struct JobScan {
     /// Scheduled times that are younger are being claimed, and not worth a dry run.
     private static let claimTime = Duration.seconds(1)
 
-    private let host: any NotifierHost
-    private let schedules: JobSchedules
-    private let members: [Member]
-
-    init(_ host: any NotifierHost, schedules: JobSchedules, members: [Member]) {
-        (self.host, self.schedules, self.members) = (host, schedules, members)
-    }
+    let host: any NotifierHost
+    let schedules: JobSchedules
+    let members: [Member]
 
     /// The snapshots of `records`; `watched` are the jobs that have an incident.
     func snapshots(
@@ -60,11 +56,11 @@ struct JobScan {
                 }
             }
             let ping = try await addPings(of: record, job, to: &snapshot, at: now)
-            let due = [
-                (snapshot.unclaimed, Diagnosis.Work.scheduledTime), (ping, Diagnosis.Work.ping),
-            ]
-            .compactMap { time, work in time.flatMap { $0 + Self.claimTime < now ? work($0) : nil }
+            var due: [Diagnosis.Work] = []
+            if let time = snapshot.unclaimed, time + Self.claimTime < now {
+                due.append(.scheduledTime(time))
             }
+            if let ping, ping + Self.claimTime < now { due.append(.ping(ping)) }
             if !due.isEmpty || waiting.contains(record.uid) {
                 (busy[record.uid], work[record.uid]) = ((record.key, job), due)
             }

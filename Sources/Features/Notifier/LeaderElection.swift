@@ -118,10 +118,9 @@ struct LeaderElection {
         let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
         let isLast = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
         handOverFailed = isLast && record.node.isEmpty
-        let wait =
-            if !isVacant { NotifierRecord.stallTimeout } else if unfitness > 0 || isLast {
-                Self.takeoverDelay * 2
-            } else { hasLeft ? Self.takeoverDelay : Duration.zero }
+        var wait = hasLeft ? Self.takeoverDelay : .zero
+        if unfitness > 0 || isLast { wait = Self.takeoverDelay * 2 }
+        if !isVacant { wait = NotifierRecord.stallTimeout }
         return isStandby && since.duration(to: now) >= wait
     }
 
@@ -150,8 +149,8 @@ struct LeaderElection {
 extension Member {
     /// How unsuitable the node is as the notifier; above 0, it leads only if no fitter node can.
     fileprivate var unfitness: Int {
-        !flags.isDisjoint(with: [.runnerUnresponsive, .sessionLost])
-            ? 2 : declinesLeadership ? 1 : 0
+        guard flags.isDisjoint(with: [.runnerUnresponsive, .sessionLost]) else { return 2 }
+        return declinesLeadership ? 1 : 0
     }
 
     /// Whether the node opted out by tag; "courier" is the notifier's former name.

@@ -139,11 +139,9 @@ package struct Notifier: Sendable {
         case .setAside(let tenant, let why):
             log.error("courier.set-aside", ["tenant": tenant, "why": why])
         case .notSent(let message):
+            let channel = message.channelKey.description
             let next = "rota message show \(message.id)"
-            log.error(
-                "message.not-sent",
-                ["channel": message.channelKey.description, "next": next]
-            )
+            log.error("message.not-sent", ["channel": channel, "next": next])
         }
     }
 }

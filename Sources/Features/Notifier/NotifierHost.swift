@@ -108,9 +108,8 @@ package actor MessageRuleCache {
     package func current() async throws -> MessageRules {
         let now = await replica.position()
         guard now != position else { return rules }
-        let read = try await replica.messageRules(of: nil)
-        rules = read
+        rules = try await replica.messageRules(of: nil)
         position = now
-        return read
+        return rules
     }
 }

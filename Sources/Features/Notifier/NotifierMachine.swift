@@ -196,7 +196,7 @@ package struct NotifierMachine {
         }
         let reports = election.reportsOutages(isReadable: health.isReadable)
         let tenants = reports ? Array(rules.policies.keys) : []
-        actions += alarm.update(
+        let deliveries = alarm.update(
             failure,
             for: tenants,
             rules,
@@ -204,7 +204,7 @@ package struct NotifierMachine {
             at: now.wall,
             offset: offset
         )
-        .map { .send($0, rules, by: .alarm) }
+        actions += deliveries.map { .send($0, rules, by: .alarm) }
     }
 
     private mutating func finishRead() {
@@ -335,11 +335,11 @@ package struct NotifierMachine {
     }
 
     private mutating func readRound(at now: Moment) {
-        guard let readRound = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
+        guard let request = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
         isTickDue = false
         isSignalled = false
         nextRound = now.monotonic + Self.minInterval
-        startRead(.readRound(readRound))
+        startRead(.readRound(request))
     }
 
     private mutating func startRead(_ action: Action) {

@@ -22,10 +22,8 @@ actor NotifierReader {
     init(_ host: any NotifierHost, rules: MessageRuleCache) {
         self.host = host
         self.rules = rules
-        let schedules = JobSchedules(
-            calendars: CalendarCache(replica: host.replica),
-            zones: host.zones
-        )
+        let calendars = CalendarCache(replica: host.replica)
+        let schedules = JobSchedules(calendars: calendars, zones: host.zones)
         facts = FactFinder(store: host.store, replica: host.replica, schedules: schedules)
         scanReader = ScanReader(host, schedules: schedules, facts: facts)
     }
@@ -127,9 +125,8 @@ actor NotifierReader {
         let head = try await host.store.eventHead()
         let now = SystemClock.wall
         scanReader.restart()
-        let ends = try await facts.ends(facts.lastEnds(of: request.watched), at: now).filter(
-            \.decidesHealth
-        )
+        let lastRuns = try await facts.lastEnds(of: request.watched)
+        let ends = try await facts.ends(lastRuns, at: now).filter(\.decidesHealth)
         return RoundInput.Batch(ends.map(RunFact.ended), position: head, at: now)
     }
 }

@@ -30,11 +30,8 @@ package struct RunMessages: Sendable {
         var ids: [String] = []
         while !Task.isCancelled {
             do {
-                let mailing = try Mailing(
-                    task,
-                    in: job.tenant,
-                    rules: try await host.replica.messageRules(of: job.tenant)
-                )
+                let rules = try await host.replica.messageRules(of: job.tenant)
+                let mailing = try Mailing(task, in: job.tenant, rules: rules)
                 let messages = try mailing.messages(
                     from: "job/" + job.name,
                     on: "\(key.scheduledTime) \(key.shard)",
@@ -48,11 +45,10 @@ package struct RunMessages: Sendable {
                 try await log.wait(for: ids)
                 let ended = try await log.messages(ids)
                 // The previous run may have withdrawn them after this one found them waiting.
-                let isOver =
-                    ended.count == ids.count
-                    && !ended.contains {
-                        $0.state == .withdrawn && $0.needsResend(in: values["run"] ?? "")
-                    }
+                let needsResend = ended.contains {
+                    $0.state == .withdrawn && $0.needsResend(in: values["run"] ?? "")
+                }
+                let isOver = ended.count == ids.count && !needsResend
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let validationError as ValidationError {
                 return (false, "nothing was sent: " + validationError.detail)
@@ -123,9 +119,9 @@ package struct RunMessages: Sendable {
             document,
             at: SystemClock.wall
         )
-        (message.source, message.job, message.run) = (
-            "job/" + run.name.name, run.name.name, run.id.text
-        )
+        message.source = "job/" + run.name.name
+        message.job = run.name.name
+        message.run = run.id.text
         // The run's log has the text already.
         (message.isPrivate, message.isRunOutput) = (true, true)
         let attempt: Attempt
@@ -153,9 +149,9 @@ package struct RunMessages: Sendable {
     /// Stores the only attempt at `mail`, and has the notifier list or end the job's problem.
     private func record(_ attempt: Attempt, of mail: Message) async {
         var mail = mail
-        (mail.state, mail.response, mail.tries) = (
-            attempt.outcome == .sent ? .sent : .refused, attempt.response, 1
-        )
+        mail.state = attempt.outcome == .sent ? .sent : .refused
+        mail.response = attempt.response
+        mail.tries = 1
         mail.document = MessageDocument()
         var writes = MessageKeys.writes(adding: mail, keep: .seconds(4 * 86_400))
         writes.append(MessageKeys.write(attempt, of: mail, by: host.name, at: SystemClock.wall))

@@ -114,7 +114,7 @@ struct ScanReader: Sendable {
             and: jobsDue(before: cutoff).union(urgent),
             finder.jobsToDiagnose(among: outlook.due)
         )
-        snapshot.jobs = try await JobScan(host, schedules: schedules, members: members)
+        snapshot.jobs = try await JobScan(host: host, schedules: schedules, members: members)
             .snapshots(of: records, outlook, watching: watched, finder)
         try await addTimers(timers, of: incidents, in: summary, to: &snapshot.jobs)
         snapshot.timerEnds = try await timerEnds(of: snapshot.jobs, in: summary)

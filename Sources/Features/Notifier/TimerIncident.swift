@@ -70,16 +70,10 @@ package struct TimerIncident: Equatable, Sendable {
             isDropped && $0.duration(to: now) >= lateness ? $0 : nil
         }
         let texts = Reasons.incidents
+        let why = (refusal ?? failure?.ending.reason)?.truncated(to: 300)
+        let failed = timers.counts[.failed].map { Reasons.overdue.timersFailed($0, why) }
         let found: [(reason: Reason?, since: Instant?)] = [
-            (
-                timers.counts[.failed].map {
-                    Reasons.overdue.timersFailed(
-                        $0,
-                        (refusal ?? failure?.ending.reason)?.truncated(to: 300)
-                    )
-                },
-                timers.oldest[.failed]
-            ),
+            (failed, timers.oldest[.failed]),
             (expired.map { texts.timersExpired($0) }, timers.oldest[.expired]),
             (failing == nil ? nil : retried?.retryReason(in: timers.name?.name ?? "JOB"), failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
@@ -89,10 +83,10 @@ package struct TimerIncident: Equatable, Sendable {
         let reasons = found.compactMap(\.reason)
         guard let first = reasons.first else { return nil }
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
-        causes =
-            (reasons + [refusal].compactMap(\.self)).map(\.code)
-            + (failure.map { [$0.exit?.description ?? $0.ending.reason?.code ?? $0.state.rawValue] }
-                ?? [])
+        let ending = failure.map {
+            $0.exit?.description ?? $0.ending.reason?.code ?? $0.state.rawValue
+        }
+        causes = reasons.map(\.code) + [refusal?.code, ending].compactMap(\.self)
         failedRun = refusal == nil ? failure?.run : nil
         since = found.first { $0.reason != nil }?.since ?? now
     }

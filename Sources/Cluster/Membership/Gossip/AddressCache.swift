@@ -97,8 +97,8 @@ final class AddressCache: Sendable {
         in state: inout State
     ) -> Task<[SocketAddress], Never>? {
         if let running = state.lookups[peer] { return running }
-        guard Self.isStale(state.resolutions[peer]),
-            let (host, port) = SocketAddress.split(peer.text)
+        let age = state.resolutions[peer]?.at.duration(to: SystemClock.monotonic)
+        guard age.isNil(orAtLeast: Self.lifetime), let (host, port) = SocketAddress.split(peer.text)
         else { return nil }
         let started = Task { record(await queryResolver(host, port), for: peer) }
         state.lookups[peer] = started
@@ -117,11 +117,6 @@ final class AddressCache: Sendable {
             state.resolutions[peer] = Resolution(addresses: addresses, at: SystemClock.monotonic)
             return addresses
         }
-    }
-
-    private static func isStale(_ resolution: Resolution?) -> Bool {
-        guard let resolution else { return true }
-        return resolution.at.duration(to: SystemClock.monotonic) >= lifetime
     }
 
     private func queryResolver(_ host: String, _ port: UInt16) async -> [SocketAddress] {

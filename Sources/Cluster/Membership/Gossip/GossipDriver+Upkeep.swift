@@ -47,7 +47,7 @@ extension GossipDriver {
         defer { scheduleUpkeep() }
         guard let list = list as? any AuditedList else { return }
         let now = SystemClock.monotonic
-        if nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
+        if nextScrub.isNil(orAtMost: now) { await scrub(list) }
         guard let due = nextAudit else {
             // Add jitter, so that members that start together do not audit together.
             nextAudit = now + settings.upkeep.auditInterval * Double.random(in: 0.1..<1)

@@ -442,20 +442,20 @@ package actor GossipDriver {
     /// Any other sender's packet is handled at once, after those in `received`, so that the reply
     /// can be limited to its size.
     private func accept(_ packet: OpenedPacket, after received: inout [ReceivedPacket]) {
-        let (key, source) = (packet.key, (address: packet.source, bytes: packet.size))
-        let filtered = PacketFilter.sanitized(packet.frames, from: source.address)
-        warn(ofUnreachable: filtered.unreachable, from: source.address)
+        let filtered = PacketFilter.sanitized(packet.frames, from: packet.source)
+        warn(ofUnreachable: filtered.unreachable, from: packet.source)
         if let name = filtered.frames.lazy.compactMap(\.sender).first?.name {
+            let key = packet.key
             senderKeys.withLock { keys in
                 if keys[name] != key, keys.count < RosterSnapshot.limit { keys[name] = key }
             }
         }
-        let peer = addressCache.peer(at: source.address)
-        if memberAddresses.contains(source.address) {
+        let peer = addressCache.peer(at: packet.source)
+        if memberAddresses.contains(packet.source) {
             return received.append(ReceivedPacket(filtered.frames, from: peer))
         }
         handlePackets(&received)
-        currentSource = source
+        currentSource = (packet.source, packet.size)
         defer { currentSource = nil }
         handle(.packet(filtered.frames, from: peer))
     }
@@ -499,11 +499,8 @@ package actor GossipDriver {
                 if currentSource?.address == address || isProven(.address(address)) {
                     outgoing.add(encrypted: cipher.encrypt(plain), to: address)
                 } else {
-                    postpone(
-                        .outgoing(plain, to: address),
-                        until: .address(address),
-                        isProvenAt: address
-                    )
+                    let packet = PostponedPacket.outgoing(plain, to: address)
+                    postpone(packet, until: .address(address), isProvenAt: address)
                 }
             }
         }
@@ -518,11 +515,8 @@ package actor GossipDriver {
             frames = PacketFilter.limitedReply(frames, fitting: budget)
             guard !frames.isEmpty else { return nil }
         }
-        let plain = PacketFilter.paddedIfPing(
-            PacketCodec.encode(frames),
-            of: frames,
-            upTo: budget - PacketCipher.overhead
-        )
+        let limit = budget - PacketCipher.overhead
+        let plain = PacketFilter.paddedIfPing(PacketCodec.encode(frames), of: frames, upTo: limit)
         if currentSource?.address == address {
             currentSource?.bytes -= PacketCipher.overhead + plain.count
         }

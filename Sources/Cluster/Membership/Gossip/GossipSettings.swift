@@ -7,6 +7,9 @@ package import Vocabulary
 
 /// How one peer takes part in gossip.
 package struct GossipSettings: Sendable {
+    private static let tagLimit = 32
+    private static let tagByteLimit = 480
+
     package var name: NodeName
     package var role: MemberRole
     /// Where to listen, for datagrams and streams, as `127.0.0.1:7946`; port 0 takes a free one.
@@ -48,6 +51,27 @@ package struct GossipSettings: Sendable {
         self.clusterID = clusterID
         self.bootEpochFile = bootEpochFile
         self.membersFile = membersFile
+    }
+
+    /// Settings whose files lie in the member's own folder.
+    package init(name: NodeName, role: MemberRole, keys: GossipKeys, folder: String) {
+        self.init(
+            name: name,
+            role: role,
+            clusterID: keys.ring.clusterID,
+            bootEpochFile: "\(folder)/boot-epoch",
+            membersFile: "\(folder)/members"
+        )
+        self.keys = keys
+    }
+
+    /// Whether `tags` are within gossip's limits on count and size.
+    package static func canCarry(_ tags: [String: String]) -> Bool {
+        tags.count <= tagLimit && size(of: tags) <= tagByteLimit
+    }
+
+    private static func size(of tags: [String: String]) -> Int {
+        tags.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
     }
 
     /// Everything that is wrong, as sentences; empty if gossip can start.
@@ -118,12 +142,10 @@ package struct GossipSettings: Sendable {
 }
 
 /// Why gossip could not start.
-package enum GossipError: Error, Equatable, Sendable {
+package enum GossipError: Error, Equatable, Sendable, CustomStringConvertible {
     case settings([String])
     case system(String)
-}
 
-extension GossipError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .settings(let errors): errors.joined(separator: "\n")
@@ -149,18 +171,4 @@ package struct GossipCounters: Equatable, Sendable {
     package var replayed = 0
     /// Packets and streams that were decrypted but could not be parsed.
     package var malformed = 0
-}
-
-extension GossipSettings {
-    private static let tagLimit = 32
-    private static let tagByteLimit = 480
-
-    /// Whether `tags` are within gossip's limits on count and size.
-    package static func canCarry(_ tags: [String: String]) -> Bool {
-        tags.count <= tagLimit && size(of: tags) <= tagByteLimit
-    }
-
-    private static func size(of tags: [String: String]) -> Int {
-        tags.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
-    }
 }

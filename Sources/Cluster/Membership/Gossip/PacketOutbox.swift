@@ -37,7 +37,6 @@ struct PacketOutbox {
     /// Removes and returns the packets, for the caller to send.
     mutating func flush() -> [(packet: [UInt8], addresses: [SocketAddress])] {
         guard !packets.isEmpty else { return [] }
-        defer { self = Self() }
-        return packets
+        return exchange(&self, with: Self()).packets
     }
 }

@@ -1,6 +1,7 @@
 // The plaintext handshake that opens a stream, and the keys derived from it.
 
 internal import Sealing
+internal import Vocabulary
 
 /// The first 48 bytes that each side sends, client first.
 ///
@@ -50,10 +51,7 @@ extension StreamHandshake {
     }
 
     /// The cluster's fingerprint in hexadecimal, for display.
-    var clusterFingerprint: String {
-        let digits = String(cluster, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
-    }
+    var clusterFingerprint: String { String(Digest(high: cluster, low: 0).description.prefix(16)) }
 }
 
 /// The keys of one stream's two directions.

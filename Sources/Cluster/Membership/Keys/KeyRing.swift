@@ -151,7 +151,7 @@ extension KeyRing {
 }
 
 /// Why a ring cannot be changed or parsed.
-package enum KeyRingError: Error, Equatable, Sendable {
+package enum KeyRingError: Error, Equatable, Sendable, CustomStringConvertible {
     case noSuchKey(KeyID, have: [KeyID])
     case inUse(KeyID)
     case full(oldest: KeyID)
@@ -164,9 +164,7 @@ package enum KeyRingError: Error, Equatable, Sendable {
     static func reading<Value>(_ read: () throws -> Value) throws(Self) -> Value {
         do { return try read() } catch { throw .unreadable("\(error)") }
     }
-}
 
-extension KeyRingError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .noSuchKey(let id, let have):

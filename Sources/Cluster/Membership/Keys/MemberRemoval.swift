@@ -42,8 +42,7 @@ extension Replica {
     /// Whether `member` was removed and has not joined again; gossip remembers it for a while.
     package nonisolated func hasRemoved(_ member: Member) async -> Bool {
         guard !member.isPresent else { return false }
-        return MemberRemoval(
-            await ifSuccessful { try await record(MemberDocument.key(of: member.name)) }
-        ) != nil
+        let stored = await ifSuccessful { try await record(MemberDocument.key(of: member.name)) }
+        return MemberRemoval(stored) != nil
     }
 }

@@ -153,11 +153,8 @@ package struct MemberOptions: Sendable {
     private static func advertised(_ text: String) throws(MemberError) -> String {
         guard text == "auto" else {
             if SocketAddress(text) != nil { return text }
-            throw .invalid(
-                "advertise",
-                text,
-                "Use auto, or an IP address and port, as in 192.0.2.7:8473"
-            )
+            let advice = "Use auto, or an IP address and port, as in 192.0.2.7:8473"
+            throw .invalid("advertise", text, advice)
         }
         guard let address = Machine.addresses.first else {
             throw MemberError(
@@ -263,11 +260,7 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
         _ option: String,
         _ work: () throws -> Result
     ) throws(MemberError) -> Result {
-        do {
-            return try work()
-        } catch {
-            throw MemberError("--\(option): \(error)")
-        }
+        do { return try work() } catch { throw MemberError("--\(option): \(error)") }
     }
 }
 

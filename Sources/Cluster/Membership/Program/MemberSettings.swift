@@ -45,9 +45,7 @@ package struct MemberSettings: Sendable {
         store = FileSetting(storeURL)
         self.keyRing = keyRing
     }
-}
 
-extension MemberSettings {
     /// The store's URL at the start; its credentials may be outdated.
     package var storeURL: String { store.initial }
 

@@ -7,9 +7,8 @@ extension AlertMachine {
     ///
     /// The incident lasts until each recipient whose mail was given up has had a later one.
     package mutating func handleEnd(ofMail mail: Message, at now: Instant) {
-        let (topic, recipient) = (
-            Incident.Topic(.unsentMail, mail.job, in: mail.tenant), mail.address.recipient
-        )
+        let topic = Incident.Topic(.unsentMail, mail.job, in: mail.tenant)
+        let recipient = mail.address.recipient
         switch mail.state {
         case .refused, .expired, .unknown:
             var incident = Incident(topic, since: now, reason: "")

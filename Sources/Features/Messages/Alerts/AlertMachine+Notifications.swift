@@ -23,13 +23,10 @@ extension AlertMachine {
         _ offset: Policy.ZoneOffset
     ) -> [(Policy, Range<Int>)] {
         guard incident.pendingListeners.isEmpty, !incident.isHeld else { return [] }
+        let time = incident.closed ?? now
         return (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
             guard !incident.isAudienceFull || incident.progress[policy.name] != nil,
-                let due = policy.levelsDue(
-                    for: incident,
-                    at: incident.closed ?? now,
-                    offset: offset
-                )
+                let due = policy.levelsDue(for: incident, at: time, offset: offset)
             else { return nil }
             return (policy, due)
         }

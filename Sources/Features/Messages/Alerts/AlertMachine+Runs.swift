@@ -393,6 +393,9 @@ extension Incident.Topic {
 
 extension RunRecord {
     package func topic(_ kind: Incident.Kind) -> Incident.Topic { .init(kind, of: name) }
+
+    /// Whether a person has declared this outcome; an event has no `values` that would say so.
+    fileprivate var isMark: Bool { session == .unowned && node.text.isEmpty }
 }
 
 extension JobSpec {
@@ -400,9 +403,4 @@ extension JobSpec {
     package var endsLeftoversByDefault: Bool {
         if case .shell(let task) = task { !task.statesLeftovers } else { false }
     }
-}
-
-extension RunRecord {
-    /// Whether a person has declared this outcome; an event has no `values` that would say so.
-    fileprivate var isMark: Bool { session == .unowned && node.text.isEmpty }
 }

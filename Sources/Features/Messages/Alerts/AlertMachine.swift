@@ -25,6 +25,9 @@ package struct AlertMachine: Sendable {
     /// The minimum healthy period before a flapping incident closes.
     package static let minSettleTime = Duration.seconds(300)
     private static let maxSettleTime = Duration.seconds(3_600)
+    private static let describeInterval = Duration.seconds(10)
+    /// How long a wait can explain a time that its job then misses.
+    private static let waitMemory = Duration.seconds(30)
 
     package var rules = MessageRules()
     package var origin = AlertOrigin()
@@ -130,7 +133,7 @@ package struct AlertMachine: Sendable {
 
     /// Raises an incident about work that waits, and keeps its `reason` current.
     ///
-    /// The reason may change with every scan, so it is replaced at most every ten seconds.
+    /// The reason may change with every scan, so it is replaced once per ``describeInterval``.
     package mutating func raise(
         wait incident: Incident,
         because reason: Reason,
@@ -138,9 +141,8 @@ package struct AlertMachine: Sendable {
         at now: Instant
     ) {
         if let known = self[incident.topic], Set(causes).isSubset(of: known.causes),
-            (.zero ..< .seconds(10)).contains(
-                describedAt[known.id]?.duration(to: now) ?? .seconds(10)
-            )
+            let age = describedAt[known.id]?.duration(to: now),
+            (.zero..<Self.describeInterval).contains(age)
         {
             return raise(modified(incident) { $0.describe(reason) }, at: now)
         }
@@ -231,7 +233,9 @@ package struct AlertMachine: Sendable {
         recoveries = recoveries.filter {
             $1.began.duration(to: now) < Self.flapWindow && !$1.ended.isAhead(of: now)
         }
-        lastWaits = lastWaits.filter { (.zero ..< .seconds(30)).contains($1.at.duration(to: now)) }
+        lastWaits = lastWaits.filter {
+            (.zero..<Self.waitMemory).contains($1.at.duration(to: now))
+        }
     }
 
     package mutating func close(

@@ -141,9 +141,8 @@ package struct Incident: Equatable, Sendable {
     mutating func record(_ job: JobSpec) {
         (labels, self[.owner]) = (job.labels, job.owner)
         self[.alertAfter] = job.alerts.failuresInARow > 1 ? "\(job.alerts.failuresInARow)" : nil
-        (self[.quiet], self[.quietZone]) = (
-            job.alerts.quiet, job.alerts.quiet == nil ? nil : job.timeZone
-        )
+        self[.quiet] = job.alerts.quiet
+        self[.quietZone] = job.alerts.quiet == nil ? nil : job.timeZone
     }
 
     /// A copy for display that names no policy or recipient, with `change` applied to its reason.

@@ -22,9 +22,8 @@ package struct PolicySimulation {
         alerts.rules = rules.backdated
         runCount = runs.count
         let consequences = RunConsequence.of(runs)
-        var rest = runs.compactMap { run in run.finishedAt.map { (end: $0, run: run) } }.sorted {
-            $0.end < $1.end
-        }[...]
+        let finished = runs.compactMap { run in run.finishedAt.map { (end: $0, run: run) } }
+        var rest = finished.sorted { $0.end < $1.end }[...]
         var now = rest.first?.end ?? end
         let stride = max(.seconds(1), now.duration(to: end) / 1_000)
         var nextCheck = now

@@ -14,30 +14,26 @@ extension Channel {
             "alert": message.alert?.encoded ?? .null, "receipt": .string(message.receiptURL),
             "possibly_sent_before": .bool(message.mayBeSent),
         ])
-        var request = ChannelRequest.json(
-            url,
-            [
-                "type": .string(message.alert?.eventType ?? "message"),
-                "timestamp": .of(message.created),
-                "data": message.document.value.with(about.object ?? [:]),
-            ]
-        )
+        let event: Value = [
+            "type": .string(message.alert?.eventType ?? "message"),
+            "timestamp": .of(message.created),
+            "data": message.document.value.with(about.object ?? [:]),
+        ]
+        var request = ChannelRequest.json(url, event)
         request.headers += [
             ("webhook-id", message.id), ("webhook-timestamp", "\(now.unixSeconds)"),
         ]
         if !secret.isEmpty {
-            request.headers.append(
-                ("webhook-signature", webhookSignature(id: message.id, at: now, body: request.body))
-            )
+            let signature = webhookSignature(id: message.id, at: now, body: request.body)
+            request.headers.append(("webhook-signature", signature))
         }
         return request
     }
 
     /// Signs with each space-separated key in the secret, which allows rotation without downtime.
     func webhookSignature(id: String, at now: Instant, body: [UInt8]) -> String {
-        WebhookSignature.all(by: secret, id: id, time: "\(now.unixSeconds)", body: body).joined(
-            separator: " "
-        )
+        WebhookSignature.all(by: secret, id: id, time: "\(now.unixSeconds)", body: body)
+            .joined(separator: " ")
     }
 
     /// The signing keys that a receiver might derive from `word`, one word of the secret.

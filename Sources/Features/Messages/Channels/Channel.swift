@@ -29,6 +29,15 @@ package struct Channel: Equatable, Sendable {
         isURLSecretReference = spec.url.map(SecretReference.isIndicated) == true
     }
 
+    /// Creates a channel, or returns `nil` if this release does not support its type.
+    init?(_ spec: ChannelSpec) {
+        guard let type = spec.type else { return nil }
+        self.init(type: type, spec: spec)
+    }
+
+    /// Decodes a validated spec, or returns `nil` if this release does not support its type.
+    package init?(_ spec: Value) { self.init(ChannelSpec(lenient: spec)) }
+
     var url: String { spec.url ?? type.standardURL }
     package var secret: String { spec.secret ?? "" }
     var rate: Int { spec.rate ?? type.standardRate }
@@ -47,6 +56,16 @@ package struct Channel: Equatable, Sendable {
     /// The retention period of the channel's messages in the log.
     package var keep: Duration { spec.keep }
 
+    /// The fields of `spec` that hold a placeholder for an encrypted value.
+    package static func encryptedFields(in spec: Value) -> [String] {
+        secretFields.filter { spec[$0]?.string?.hasPrefix(encryptedPrefix) == true }
+    }
+
+    /// The secret fields of a stored channel whose values were not supplied.
+    package static func missingSecrets(inStored body: Value) -> [String] {
+        body["sealed"]?.string == lostCiphertext ? encryptedFields(in: body["spec"] ?? .null) : []
+    }
+
     /// Replaces the ``secretFields`` with the `values` of the same names.
     package mutating func reveal(_ values: [String: String]) {
         spec = ChannelSpec(lenient: spec.encoded.with(values.mapValues(Value.string)))
@@ -58,10 +77,8 @@ package struct Channel: Equatable, Sendable {
     /// an editor could send a secret to themselves, or in cleartext over their network. The raw
     /// specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
-        let free =
-            ChannelSpec.table.names(with: .keepsEncryptedValues) + [
-                ChannelSpec.name(of: \.startsTLS)
-            ]
+        let tlsField = ChannelSpec.name(of: \.startsTLS)
+        let free = ChannelSpec.table.names(with: .keepsEncryptedValues) + [tlsField]
         func transport(of spec: Value) -> [String: Value]? {
             spec.object?.filter { !free.contains($0.key) }
         }
@@ -138,28 +155,5 @@ extension ChannelSpec {
     package var secretReferences: [String: SecretReference] {
         (encoded.object ?? [:]).filter { Channel.secretFields.contains($0.key) }
             .compactMapValues { $0.string.flatMap(SecretReference.init) }
-    }
-}
-
-extension Channel {
-    /// Creates a channel, or returns `nil` if this release does not support its type.
-    init?(_ spec: ChannelSpec) {
-        guard let type = spec.type else { return nil }
-        self.init(type: type, spec: spec)
-    }
-
-    /// The fields of `spec` that hold a placeholder for an encrypted value.
-    package static func encryptedFields(in spec: Value) -> [String] {
-        secretFields.filter { spec[$0]?.string?.hasPrefix(encryptedPrefix) == true }
-    }
-
-    /// The secret fields of a stored channel whose values were not supplied.
-    package static func missingSecrets(inStored body: Value) -> [String] {
-        body["sealed"]?.string == lostCiphertext ? encryptedFields(in: body["spec"] ?? .null) : []
-    }
-
-    /// Decodes a validated spec, or returns `nil` if this release does not support its type.
-    package init?(_ spec: Value) {
-        self.init(ChannelSpec(lenient: spec))
     }
 }

@@ -39,8 +39,7 @@ package struct ChannelRequest: Sendable {
 
     /// The request in human-readable form.
     package var text: String {
-        (["\(method) \(url)"] + headers.map { "\($0): \($1)" } + [
-            "", String(decoding: body, as: UTF8.self),
-        ]).joined(separator: "\n")
+        let head = ["\(method) \(url)"] + headers.map { "\($0): \($1)" }
+        return (head + ["", String(decoding: body, as: UTF8.self)]).joined(separator: "\n")
     }
 }

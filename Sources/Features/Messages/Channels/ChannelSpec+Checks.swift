@@ -67,9 +67,7 @@ extension Format<String> {
             guard let text = value.string, SecretReference.isIndicated(by: text),
                 SecretReference(text: text) == nil
             else { return }
-            location.report(
-                Reasons.messages.secretReferenceInvalid()
-            )
+            location.report(Reasons.messages.secretReferenceInvalid())
         }
     }
 }

@@ -9,6 +9,11 @@ internal import Vocabulary
 ///
 /// - SeeAlso: RFC 5322; RFC 2045, 2046, 2047 and 2231.
 struct MailText {
+    /// These keep encoded lines within MIME's limit of 76 characters.
+    private static let base64LineBytes = 57
+    private static let scalarsPerWord = 9
+    private static let softBreakColumn = 72
+
     let message: Message
     /// The sender, or `nil` to let the mailer choose.
     let sender: Mailbox?
@@ -67,13 +72,11 @@ struct MailText {
             safe.inURL == safe
             ? "filename=\"\(safe)\"" : "filename*=UTF-8''\(safe.truncated(to: 250).inURL)"
         let file = sheet ?? message.document.csv
-        return [
+        let head = [
             "Content-Type: \(type)", "Content-Disposition: attachment; \(name)",
             "Content-Transfer-Encoding: base64", "",
         ]
-            + stride(from: 0, to: file.count, by: 57).map {
-                Base64.text(Array(file[$0...].prefix(57)))
-            }
+        return head + file.slices(ofAtMost: Self.base64LineBytes).map { Base64.text(Array($0)) }
     }
 
     /// Joins `parts` with a boundary containing `=_`, which neither transfer encoding can produce.
@@ -92,7 +95,7 @@ struct MailText {
         for source in text.utf8Bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
             var line = ""
             for (index, byte) in source.enumerated() {
-                if line.utf8.count > 72 {
+                if line.utf8.count > softBreakColumn {
                     lines.append(line + "=")
                     line = ""
                 }
@@ -116,9 +119,7 @@ struct MailText {
     }
 
     private static func encodedWords(_ line: String) -> String {
-        let scalars = Array(line.unicodeScalars)
-        return stride(from: 0, to: scalars.count, by: 9).map {
-            "=?UTF-8?B?\(Base64.text(scalars[$0...].prefix(9).flatMap(\.utf8)))?="
-        }.joined(separator: "\r\n ")
+        Array(line.unicodeScalars).slices(ofAtMost: scalarsPerWord)
+            .map { "=?UTF-8?B?\(Base64.text($0.flatMap(\.utf8)))?=" }.joined(separator: "\r\n ")
     }
 }

@@ -99,9 +99,9 @@ package struct Mailing {
                     document,
                     at: now
                 )
-                (message.source, message.job, message.run) = (
-                    source, values["job"] ?? "", values["run"] ?? ""
-                )
+                message.source = source
+                message.job = values["job"] ?? ""
+                message.run = values["run"] ?? ""
                 message.isPrivate = task.isPrivate
                 messages.append(message)
             }

@@ -75,9 +75,7 @@ extension TemplateParts: Document {
             example: ["ada"]
         ),
     ])
-}
 
-extension TemplateParts {
     /// The format of a translation, in which `null` removes a part of the base template.
     fileprivate static let translation = format.reading { value, location in
         let nulls = (value.object ?? [:]).filter { $1 == .null }

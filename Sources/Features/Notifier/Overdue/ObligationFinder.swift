@@ -136,15 +136,8 @@ struct ObligationFinder {
             }
             // Without an obstacle, the job may just be waiting for its upstream jobs.
             guard cause != nil || job.spec.flow.after.isEmpty else { continue }
-            found.append(
-                Obligation(
-                    .catchUp(window: window),
-                    of: name,
-                    uid: record.uid,
-                    job.spec,
-                    cause: cause
-                )
-            )
+            let work = Obligation.Work.catchUp(window: window)
+            found.append(Obligation(work, of: name, uid: record.uid, job.spec, cause: cause))
         }
         return found
     }

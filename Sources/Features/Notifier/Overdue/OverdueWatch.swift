@@ -39,21 +39,13 @@ struct OverdueWatch {
         }
         for (job, found) in Dictionary(grouping: overdue, by: \.job) {
             guard let first = found.min(by: { $0.reason.text < $1.reason.text }) else { continue }
-            var incident = Incident(
-                .init(.overdue, of: job),
-                since: now,
-                reason: "",
-                job: first.spec
-            )
+            let topic = Incident.Topic(.overdue, of: job)
+            var incident = Incident(topic, since: now, reason: "", job: first.spec)
             incident.job = first.uid
             incident[.run] = first.run?.text
             incident[.instant] = first.time?.description
-            alerts.raise(
-                wait: incident,
-                because: first.reason,
-                causes: [first.reason.code],
-                at: now
-            )
+            let reason = first.reason
+            alerts.raise(wait: incident, because: reason, causes: [reason.code], at: now)
         }
         // A new notifier keeps inherited incidents open until it has watched long enough to judge.
         let listed = Set(
