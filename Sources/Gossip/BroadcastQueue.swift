@@ -14,6 +14,8 @@ struct BroadcastQueue: Equatable, Sendable {
 
     /// How many updates that do not fit may be skipped while filling a packet.
     private static let skipLimit = 3
+    /// A packet with no more free bytes than this counts as full.
+    private static let minRoom = 32
 
     /// Two FIFO queues per transmit count, the urgent one first; a slice drops its head in O(1).
     private var queues: [ArraySlice<Broadcast>] = []
@@ -64,8 +66,8 @@ struct BroadcastQueue: Equatable, Sendable {
         var frames: [Frame] = []
         var dequeued: [(Broadcast, Int)] = []
         var skipped = 0
-        for rank in queues.indices where left > 32 && skipped < Self.skipLimit {
-            for _ in 0..<queues[rank].count where left > 32 && skipped < Self.skipLimit {
+        for rank in queues.indices where left > Self.minRoom && skipped < Self.skipLimit {
+            for _ in 0..<queues[rank].count where left > Self.minRoom && skipped < Self.skipLimit {
                 guard let broadcast = queues[rank].popFirst() else { break }
                 entries -= 1
                 guard serials[broadcast.about] == broadcast.serial else { continue }

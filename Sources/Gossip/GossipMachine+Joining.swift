@@ -11,6 +11,7 @@ extension GossipMachine {
     private static let failedPerRedial = 3
     /// The most addresses kept in `contacts` for failed members that the roster has forgotten.
     private static let reapedContacts = 128
+    private static let reapInterval = Duration.seconds(60)
     private static let leaveFanOut = 64
     private static let leaveQuorum = 3
     private static let leaveResendInterval = Duration.milliseconds(250)
@@ -19,7 +20,7 @@ extension GossipMachine {
         deadlines.joins = tuning.joinDelays.map { now + $0 }
         deadlines.pushPull = now + tuning.pushPullInterval + jitter(below: tuning.pushPullInterval)
         scheduleRedial(at: now)
-        deadlines.reap = now + .seconds(60)
+        deadlines.reap = now + Self.reapInterval
         prober.due = now + jitter(below: tuning.probeInterval)
     }
 
@@ -197,7 +198,7 @@ extension GossipMachine {
     /// Once a minute, removes members that failed or left long ago from the roster.
     mutating func reapIfDue(at now: MonotonicInstant) {
         guard let due = deadlines.reap, due <= now else { return }
-        deadlines.reap = now + .seconds(60)
+        deadlines.reap = now + Self.reapInterval
         let reaped = roster.reap(at: now)
         guard !reaped.isEmpty else { return }
         hasMemberChanges = true

@@ -56,7 +56,7 @@ package enum PacketCodec {
                 throw reader.makeError(.outOfRange("frames", value: "more than \(frameLimit)"))
             }
             let code = try reader.byte()
-            var inner = try reader.nestedReader("a frame", upTo: 65_535)
+            var inner = try reader.nestedReader("a frame", upTo: WireLimit.frame)
             guard let type = FrameType(rawValue: code) else {
                 guard code & 0x80 == 0 else { throw reader.makeError(.unknownFrame(code)) }
                 continue

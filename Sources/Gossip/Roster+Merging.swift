@@ -3,6 +3,9 @@
 internal import Vocabulary
 
 extension Roster {
+    /// The number of confirmations that gives a suspect the least time to refute.
+    private static let maxConfirmations = 2
+
     /// The effect of a statement on the roster.
     enum MergeResult: Equatable {
         /// The statement contains nothing new.
@@ -107,7 +110,8 @@ extension Roster {
 
     /// Counts `accuser` as confirming an existing suspicion, which shortens the time to refute it.
     private mutating func confirm(_ slot: Int, by accuser: NodeName) -> MergeResult {
-        guard var suspicion = records[slot].suspicion, suspicion.accusers.count < 3,
+        guard var suspicion = records[slot].suspicion,
+            suspicion.accusers.count <= Self.maxConfirmations,
             !suspicion.accusers.contains(accuser)
         else { return .known }
         suspicion.accusers.append(accuser)
@@ -131,12 +135,14 @@ extension Roster {
         if held.member.state == .suspect,
             !statement.member.version.hasNewerMetadata(than: held.member.version)
         {
-            if let suspicion = held.suspicion { shorten(suspicion, of: slot, confirmations: 2) }
+            if let suspicion = held.suspicion {
+                shorten(suspicion, of: slot, confirmations: Self.maxConfirmations)
+            }
             return .known
         }
         let suspected = modified(statement) { $0.member.version.state = .suspect }
         var suspicion = suspicion(by: statement.accuser, at: now)
-        suspicion.deadline = now + suspicionTimeout(confirmations: 2)
+        suspicion.deadline = now + suspicionTimeout(confirmations: Self.maxConfirmations)
         adopt(suspected, at: slot, since: now, suspicion: suspicion)
         return .accepted(isAppearance: false)
     }
@@ -183,7 +189,7 @@ extension Roster {
             * max(1, RoughLogarithm.decimal(count))
         // Confirmations need at least two members besides us and the suspect.
         guard count >= 4 else { return shortest }
-        let used = [0, 0.631, 1][min(confirmations, 2)]
+        let used = [0, 0.631, 1][min(confirmations, Self.maxConfirmations)]
         let longest = shortest * Double(tuning.suspicionMaxFactor)
         return longest - (longest - shortest) * used
     }

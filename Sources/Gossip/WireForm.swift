@@ -14,6 +14,7 @@ enum WireLimit {
     static let zones = 4
     static let zone = 64
     static let body = 16 << 20
+    static let frame = 65_535
     /// The limit for one statement in a roster snapshot, far above what today's fields need.
     static let entry = 16 << 10
     static let text = 1_024

@@ -15,6 +15,9 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
     var count: Int { elements.count }
     var first: Element? { elements.first }
 
+    /// Whether so few of the elements are `live` that rebuilding the heap from them is worth it.
+    func isMostlyStale(live: Int) -> Bool { count > 64 && count > 4 * live }
+
     mutating func insert(_ element: Element) {
         elements.append(element)
         var index = elements.count - 1

@@ -110,9 +110,7 @@ struct FireQueue: Sendable {
         let time = instant.unixMilliseconds
         jobs[record: slot].links = UInt64(bitPattern: time)
         jobs[record: slot].location = .alarm
-        if alarms.count > 64, alarms.count > 4 * alarmCount {
-            alarms = BinaryHeap(currentAlarms(jobs))
-        }
+        if alarms.isMostlyStale(live: alarmCount) { alarms = BinaryHeap(currentAlarms(jobs)) }
         alarms.insert(Fire(at: time, slot: UInt32(slot)))
         alarmCount += 1
         count += 1
@@ -251,7 +249,7 @@ struct FireQueue: Sendable {
         let empty = Bucket(second: second)
         if bucket == buckets.count { buckets.append(empty) } else { buckets[Int(bucket)] = empty }
         bucketBySecond[second] = bucket
-        if seconds.count > 64, seconds.count > 4 * bucketBySecond.count {
+        if seconds.isMostlyStale(live: bucketBySecond.count) {
             seconds = BinaryHeap(seconds.all.filter { bucketBySecond[$0.second] == $0.bucket })
         }
         seconds.insert(Second(second: second, bucket: bucket))

@@ -95,6 +95,7 @@ struct JobRecord: Sendable {
     private static let beginning: UInt64 = 0
     private static let overflowCode: UInt64 = 1
     private static let shardShift: UInt64 = 44
+    private static let shardMask: UInt64 = 0x3FF
     private static let phaseShift: UInt64 = 54
     private static let cursorFlag: UInt64 = 1 << 58
     private static let aheadFlag: UInt64 = 1 << 59
@@ -113,12 +114,12 @@ struct JobRecord: Sendable {
         var copy = self
         copy.key = key
         copy.state =
-            state & ~(0x3FF << Self.shardShift) | UInt64(shard.number) << Self.shardShift
+            state & ~(Self.shardMask << Self.shardShift) | UInt64(shard.number) << Self.shardShift
         return copy
     }
 
     var shard: VirtualShard {
-        VirtualShard(number: Int(state >> Self.shardShift & 0x3FF))
+        VirtualShard(number: Int(state >> Self.shardShift & Self.shardMask))
     }
 
     var phase: JobState.Phase {
@@ -173,7 +174,8 @@ struct JobRecord: Sendable {
         } else if job.position != .startOfTime {
             (code, overflow) = (Self.overflowCode, time)
         }
-        let kept: UInt64 = 0x3FF << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
+        let kept: UInt64 =
+            Self.shardMask << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
         state =
             state & kept | code | UInt64(job.phase.rawValue) << Self.phaseShift
             | (job.knowsCursor ? Self.cursorFlag : 0) | (job.isAhead ? Self.aheadFlag : 0)

@@ -211,7 +211,9 @@ struct Ranking: Sendable {
         cache.membership = membership
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
         cache.usesDefaultOrder = false
-        if cache.key.route == .spread, cache.key.terms.isWithoutSelector, let all = caches[0] {
+        if cache.key.route == .spread, cache.key.terms.isWithoutSelector,
+            let all = caches[Self.everybody]
+        {
             let plain = Eligibility(of: all.key.terms, among: candidates).eligible
             cache.usesDefaultOrder = cache.eligible.map(\.name) == plain.map(\.name)
         }

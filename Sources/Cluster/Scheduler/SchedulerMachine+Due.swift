@@ -63,6 +63,9 @@ struct ReadyItem: Comparable, Sendable {
 }
 
 extension SchedulerMachine {
+    /// How far the wall clock may depart from the monotonic one before it counts as having jumped.
+    private static let jumpTolerance = Duration.seconds(1)
+
     // MARK: The clock
 
     /// Records the time without a valid store session as an outage, and adapts to clock jumps.
@@ -78,11 +81,11 @@ extension SchedulerMachine {
         if let last = lastMoment {
             let elapsed = last.monotonic.duration(to: now.monotonic)
             let expected = last.wall + elapsed
-            if now.wall + .seconds(1) < expected {
+            if now.wall + Self.jumpTolerance < expected {
                 shortenDelays(at: now)
                 (auditSlot, auditAt) = (0, now.monotonic)
             }
-            if now.wall > expected + .seconds(1) {
+            if now.wall > expected + Self.jumpTolerance {
                 planClock.recordJump(from: expected, now.monotonic)
             }
         }

@@ -11,6 +11,8 @@ struct UIDTable: Sendable {
     /// The most slots there can be.
     static let limit = 1 << 26 - 1
     private static let segmentBits: UInt64 = 12
+    /// The low bits of an entry hold its slot plus one, and the others its tag.
+    private static let slotBits: UInt32 = 26
     private static let vacant: UInt32 = 0
 
     private var segments: [[UInt32]] = Array(repeating: [], count: 1 << segmentBits)
@@ -55,7 +57,7 @@ struct UIDTable: Sendable {
         while true {
             let entry = segments[segment][index]
             if entry == Self.vacant { return .vacancy(Vacancy(index: index)) }
-            if entry >> 26 == tag, matches(Self.slot(of: entry)) {
+            if entry >> Self.slotBits == tag, matches(Self.slot(of: entry)) {
                 return .slot(Self.slot(of: entry))
             }
             index = index + 1 == size ? 0 : index + 1
@@ -92,14 +94,14 @@ struct UIDTable: Sendable {
     /// Inserts a new slot; the table must have room, and fewer than ``limit`` slots.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64) {
         let segment = Self.segment(of: hash)
-        put(Self.tag(of: hash) << 26 | UInt32(slot + 1), hash, in: segment)
+        put(Self.entry(slot, hash), hash, in: segment)
         counts[segment] += 1
     }
 
     /// Inserts a new slot at the `vacancy` that a search for it has just returned.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64, at vacancy: Vacancy) {
         let segment = Self.segment(of: hash)
-        segments[segment][vacancy.index] = Self.tag(of: hash) << 26 | UInt32(slot + 1)
+        segments[segment][vacancy.index] = Self.entry(slot, hash)
         counts[segment] += 1
     }
 
@@ -107,7 +109,7 @@ struct UIDTable: Sendable {
         let segment = Self.segment(of: hash)
         let size = segments[segment].count
         guard size > 0 else { return }
-        let wanted = Self.tag(of: hash) << 26 | UInt32(slot + 1)
+        let wanted = Self.entry(slot, hash)
         var hole = Self.home(of: hash, in: size)
         while segments[segment][hole] != wanted {
             if segments[segment][hole] == Self.vacant { return }
@@ -149,6 +151,10 @@ struct UIDTable: Sendable {
     private static func segment(of hash: UInt64) -> Int { Int(hash >> (64 - segmentBits)) }
     private static func slot(of entry: UInt32) -> JobSlot { JobSlot(entry & 0x3FF_FFFF) - 1 }
     private static func tag(of hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash & 0x3F) }
+
+    private static func entry(_ slot: JobSlot, _ hash: UInt64) -> UInt32 {
+        tag(of: hash) << slotBits | UInt32(slot + 1)
+    }
 
     /// The first index to probe: the hash's middle bits, scaled evenly to `size`.
     private static func home(of hash: UInt64, in size: Int) -> Int {

@@ -16,6 +16,8 @@ struct HealthScan {
     private static let storeOutageFlags: MemberFlags = [.sessionLost, .resultsDelayed, .stale]
     /// The number of scans to wait after a store outage before alerting on a node.
     private static let reconnectGraceScans = 5
+    /// The most jobs that one incident's reason names.
+    private static let namedJobs = 5
 
     private let timings: Timings
     /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
@@ -122,9 +124,10 @@ struct HealthScan {
         let byTenant = Dictionary(grouping: ahead, by: \.key.tenant)
         for (tenant, jobs) in byTenant {
             let names = jobs.map(\.key.name).sorted()
-            let more = names.count > 5 ? names.count - 5 : nil
+            let named = Array(names.prefix(Self.namedJobs))
+            let more = names.count > named.count ? names.count - named.count : nil
             let until = jobs.map(\.value).max() ?? now
-            let reason = Reasons.overdue.decidedAhead(Array(names.prefix(5)), more, until)
+            let reason = Reasons.overdue.decidedAhead(named, more, until)
             let topic = Incident.Topic(.decidedAhead, "schedules", in: tenant)
             alerts.raise(wait: Incident(topic, since: now, reason: ""), because: reason, at: now)
         }

@@ -61,6 +61,8 @@ package struct NotifierMachine {
     private static let retryPause = Duration.milliseconds(500)
     /// The minimum interval between reads and between steps, however often the machine is woken.
     private static let minInterval = Duration.milliseconds(25)
+    /// How long after a store outage missed starts are still attributed to it.
+    private static let outageAftermath = Duration.seconds(60)
 
     /// When the next ``Event/woke(_:_:)`` is due.
     package private(set) var wakeAt: MonotonicInstant
@@ -188,7 +190,7 @@ package struct NotifierMachine {
             isStoreFailing ? storeError.map { Reasons.incidents.storeRefusesWrites(me, $0) } : nil
         let failure = health.failure(of: me) ?? lasting
         isStoreFailing = failure != nil
-        if failure != nil { storeOutageUntil = now.wall + .seconds(60) }
+        if failure != nil { storeOutageUntil = now.wall + Self.outageAftermath }
         guard failure != nil || alarm.isActive else { return }
         // Keep refreshing, or Alertmanager would consider every incident resolved.
         if failure != nil, election.isOnlyCandidate {

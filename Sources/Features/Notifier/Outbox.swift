@@ -270,11 +270,14 @@ struct Outbox {
 }
 
 extension Message {
+    /// The attempts after which a channel counts as failing, by what has failed.
+    private static let toleratedTries = (alert: 3, other: 5, heldUp: 10)
+
     /// Whether the failure is more than a transient error, a host fault or a mailing's bad address.
     fileprivate func indicatesChannelFailure(after attempt: Attempt) -> Bool {
-        guard !attempt.isHeldUp else { return tries >= 10 }
-        guard alert != nil else { return !wasRefused && tries >= 5 }
-        return wasRefused && !attempt.isHostFailure || tries >= 3
+        guard !attempt.isHeldUp else { return tries >= Self.toleratedTries.heldUp }
+        guard alert != nil else { return !wasRefused && tries >= Self.toleratedTries.other }
+        return wasRefused && !attempt.isHostFailure || tries >= Self.toleratedTries.alert
     }
 }
 

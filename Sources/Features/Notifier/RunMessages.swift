@@ -10,6 +10,9 @@ package import Vocabulary
 
 /// Queues runs' messages in the store for the notifier, the one elected node that sends them.
 package struct RunMessages: Sendable {
+    /// The pause before a mail with a run's output is offered to the store again.
+    private static let mailRetryPause = Duration.seconds(5)
+
     private let host: any NotifierHost
     private var log: MessageLog { MessageLog(host.store) }
 
@@ -98,7 +101,7 @@ package struct RunMessages: Sendable {
                 return
             } catch {
                 host.log.warning("message.delayed", ["run": id.text, "why": "\(error)"])
-                await Task.pause(for: .seconds(5))
+                await Task.pause(for: Self.mailRetryPause)
             }
         }
     }
@@ -164,7 +167,7 @@ package struct RunMessages: Sendable {
                 return await host.wakeNotifier()
             } catch {
                 host.log.warning("message.not-recorded", ["run": mail.run, "error": "\(error)"])
-                await Task.pause(for: .seconds(5))
+                await Task.pause(for: Self.mailRetryPause)
             }
         }
     }

@@ -36,7 +36,9 @@ package actor GossipDriver {
 
     /// Limits the number of streams that are open in one direction.
     final class StreamSlots: Sendable {
-        private let free = Mutex(64)
+        private static let limit = 64
+
+        private let free = Mutex(limit)
 
         func acquire() -> Bool {
             free.withLock { free in

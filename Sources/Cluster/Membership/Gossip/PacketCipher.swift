@@ -27,6 +27,9 @@ struct PacketCipher {
     static let overhead = headerLength + Sealer.tagLength
     static let maxLength = 1_500
     private static let magic: [UInt8] = [0x53, 0x47, 1]
+    private static let keyOffset = 3
+    private static let sessionOffset = 4
+    private static let counterOffset = 12
 
     private let keys: GossipKeys
     private let session: UInt64
@@ -48,9 +51,9 @@ struct PacketCipher {
     mutating func encrypt(_ plain: [UInt8]) -> [UInt8] {
         let key = keys.view.used
         counter += 1
-        header[3] = key.id.rawValue
-        write(session, at: 4)
-        write(counter, at: 12)
+        header[Self.keyOffset] = key.id.rawValue
+        write(session, at: Self.sessionOffset)
+        write(counter, at: Self.counterOffset)
         prepareNonceAndAdditionalData(header[...])
         return Sealer.seal(
             plain,
@@ -66,7 +69,7 @@ struct PacketCipher {
         guard packet.count >= Self.overhead, packet.starts(with: Self.magic) else {
             return .refused(.foreign)
         }
-        let id = KeyID(packet[3])
+        let id = KeyID(packet[Self.keyOffset])
         guard let key = keys.view[id] else { return .refused(.unknownKey(id)) }
         prepareNonceAndAdditionalData(packet[..<Self.headerLength])
         let opened = Sealer.open(
@@ -78,20 +81,23 @@ struct PacketCipher {
         guard let plain = opened else { return .refused(.foreign) }
         // Check for replays only after authentication, so forged packets cannot move a window.
         let sender = Self.session(of: packet)
-        guard sender != session, windows.accept(Self.number(packet[12..<20]), of: sender) else {
+        let count = Self.number(packet[Self.counterOffset..<Self.headerLength])
+        guard sender != session, windows.accept(count, of: sender) else {
             return .refused(.replayed)
         }
         return .packet(plain, under: id)
     }
 
     /// The session of the process that sent `packet`, which must have been decrypted.
-    static func session(of packet: [UInt8]) -> UInt64 { number(packet[4..<12]) }
+    static func session(of packet: [UInt8]) -> UInt64 {
+        number(packet[sessionOffset..<counterOffset])
+    }
 
     /// Copies `header` into the additional data, and its session and counter into the nonce.
     private mutating func prepareNonceAndAdditionalData(_ header: ArraySlice<UInt8>) {
         for (index, byte) in header.enumerated() {
             additional[index] = byte
-            if index >= 4 { nonce[index - 4] = byte }
+            if index >= Self.sessionOffset { nonce[index - Self.sessionOffset] = byte }
         }
     }
 

@@ -18,6 +18,8 @@ actor StreamService {
     static let connectionTimeout = Duration.seconds(600)
     private static let requestLimit = 4 << 20
     private static let pageBytes = 1 << 20
+    /// The largest batch that a reply can hold beside its header.
+    private static let batchByteLimit = StreamCodec.messageLimit - 64
     private static let batchesPerReply = 1_000
     private static let batchesPerRead = 200
     private static let rowsPerChunk = 500
@@ -137,7 +139,7 @@ actor StreamService {
             if more.isEmpty { return .batches(batches) }
             for batch in more {
                 let bytes = StreamCodec.size(of: batch)
-                if batches.isEmpty, bytes > StreamCodec.messageLimit - 64 {
+                if batches.isEmpty, bytes > Self.batchByteLimit {
                     return .tooLarge(batch.position.revision)
                 }
                 size += bytes

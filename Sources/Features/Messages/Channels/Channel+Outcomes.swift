@@ -60,6 +60,7 @@ extension Channel {
         if [.aliyunSMS, .aliyunCall].contains(type), body["Code"] == "isp.SYSTEM_ERROR" {
             return (.later, nil)
         }
+        // With these codes, a chat service says that it is busy or that its rate is exceeded.
         switch robotCode(in: body) {
         case -1, 45_033: return (.later, nil)
         case 130_101: return (.later, 600)

@@ -184,7 +184,9 @@ package struct ChannelQueue: Sendable {
                 let beginsLine =
                     alert?.kind != last?.kind || alert?.ending != last?.ending
                     || alert?.isRecovery != last?.isRecovery || alert?.remaining != last?.remaining
-                let overhead = !beginsLine ? 2 : alert?.isRecovery == true ? 64 : 24
+                // A subject follows a comma, or a status word that is longer for a closing.
+                let labelBytes = alert?.isRecovery == true ? 64 : 24
+                let overhead = beginsLine ? labelBytes : 2
                 capacity -= (alert?.subject.utf8.count ?? 0) + overhead
                 last = alert
                 return capacity >= 0
@@ -324,6 +326,9 @@ extension Message {
         OrderingKey(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
+    /// The most attempts without a response after which a costly message is still repeated.
+    private static let unansweredLimit = 3
+
     /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.
     fileprivate mutating func record(_ attempt: Attempt, isPhone: Bool) {
         tries += 1
@@ -337,7 +342,8 @@ extension Message {
         case .unknown:
             // A duplicate alert is better than none, but other duplicates only cost money.
             let isLast = isOnce || isSentOnce || isPhone && !isOfIncident
-            let isExhausted = tries > 3 && mayBeSent && (isPhone || !isOfIncident)
+            let isExhausted =
+                tries > Self.unansweredLimit && mayBeSent && (isPhone || !isOfIncident)
             state = isLast || isExhausted ? .unknown : .waiting
             if state == .waiting { mayBeSent = true }
         }

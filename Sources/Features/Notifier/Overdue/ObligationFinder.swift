@@ -13,6 +13,8 @@ struct ObligationFinder {
     private static let tenantShare = 100
     /// How often in a row nodes may claim a run and give it back before it counts as stuck.
     private static let giveBackLimit = 5
+    /// How recent the last of those claims must be.
+    private static let giveBackWindow = Duration.seconds(30)
 
     private let host: any NotifierHost
     /// The work that the previous scan found overdue.
@@ -85,7 +87,7 @@ struct ObligationFinder {
             let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
             guard let last = ended.first,
                 last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
-                last.claimedAt.duration(to: now) < .seconds(30),
+                last.claimedAt.duration(to: now) < Self.giveBackWindow,
                 !ended.contains(where: \.hasBegun)
             else { return nil }
             let time = ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
