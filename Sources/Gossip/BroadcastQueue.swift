@@ -1,8 +1,6 @@
-// The queue of membership updates to gossip, bounded at one entry per member.
-
 internal import Vocabulary
 
-/// The members with a pending update, and how often each update has been transmitted.
+/// The membership updates to gossip, at most one per member, and how often each has been sent.
 struct BroadcastQueue: Equatable, Sendable {
     private struct Broadcast: Equatable, Sendable {
         let about: NodeName
@@ -28,10 +26,8 @@ struct BroadcastQueue: Equatable, Sendable {
 
     /// Queues a new update about `name`, with a transmit count of zero.
     ///
-    /// - Parameters:
-    ///   - name: The member that the update is about.
-    ///   - accuser: The member that detected the change.
-    ///   - isUrgent: True for suspicions and refutations, which go first at equal counts.
+    /// `accuser` has detected the change. Suspicions and refutations are urgent, and go first at
+    /// equal counts.
     mutating func add(_ name: NodeName, by accuser: NodeName, isUrgent: Bool) {
         lastSerial += 1
         serials[name] = lastSerial

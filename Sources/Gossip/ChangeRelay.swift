@@ -1,10 +1,8 @@
-// How changes spread and how gaps are repaired.
-// The replica is this member's copy of the job list, a batch is one commit to it, and the head is
-// its latest position.
-
 internal import Vocabulary
 
-/// Tracks the replica's position, the batches waiting to be applied, and any repair in progress.
+/// Tracks the replica's position, the batches waiting to be applied, and any repair of a gap.
+///
+/// A batch is one commit to the job list, and the head is the replica's latest position.
 struct ChangeRelay: Equatable, Sendable {
     /// The progress of fetching missing batches from a peer.
     enum Repair: Equatable, Sendable {

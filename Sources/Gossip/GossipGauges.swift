@@ -1,6 +1,4 @@
-// The sizes of a gossip machine's state, for operators and for checks in simulations.
-
-/// The sizes of a gossip machine's growable collections, all of which are bounded.
+/// The sizes of a gossip machine's collections, all bounded, for operators and for simulations.
 package struct GossipGauges: Equatable, Sendable {
     /// Known members, those that are gone included.
     package var members: Int

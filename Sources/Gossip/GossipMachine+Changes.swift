@@ -1,4 +1,4 @@
-// Applies gossiped commits (batches) to the local job list (the replica), and fetches missing ones.
+// Applies gossiped commits (batches) to the replica, and fetches missing ones.
 //
 // A position identifies a point in the history of commits. Fetching is called repair, and replacing
 // the whole replica with a peer's snapshot is called installing.

@@ -120,9 +120,8 @@ package enum GossipNotice: Equatable, Sendable {
 
 /// One peer's pure gossip state machine for membership, change dissemination and signals.
 ///
-/// The roster is its table of members, and the replica is its local copy of the job list. A batch
-/// is one commit to that list, and a position identifies a point in the history of commits. A
-/// signal is a kill order or a scheduling hint.
+/// The roster is its table of members. A batch is one commit to the job list, and a position
+/// identifies a point in the history of commits. A signal is a kill order or a scheduling hint.
 package struct GossipMachine: Sendable {
     /// The purpose of a stream request in progress.
     enum Purpose: Equatable, Sendable {
@@ -250,14 +249,10 @@ package struct GossipMachine: Sendable {
     /// own peer rather than on the others.
     package var clockOffset: Duration? { skew.median }
 
-    /// Processes one event.
+    /// Processes one event, and returns the actions to perform, in order.
     ///
-    /// - Parameters:
-    ///   - event: The event to process.
-    ///   - now: The time on a monotonic clock that includes suspended time.
-    ///   - wallClock: Used only to measure clock offsets; without it, neither side can measure
-    ///     them.
-    /// - Returns: The actions to perform, in order.
+    /// `now` is on a monotonic clock that includes suspended time. `wallClock` is used only to
+    /// measure clock offsets; without it, neither side can measure them.
     package mutating func handle(
         _ event: GossipEvent,
         at now: MonotonicInstant,

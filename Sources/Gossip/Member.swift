@@ -14,11 +14,8 @@ package struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConverti
     package var description: String { text }
 }
 
-/// The role of a member.
 package enum MemberRole: UInt8, CaseIterable, Sendable {
-    /// Runs jobs.
     case node = 0
-    /// Edits the job list and serves users.
     case master = 1
 }
 

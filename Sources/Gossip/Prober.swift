@@ -273,11 +273,7 @@ extension GossipMachine {
 
     /// Completes our probe, or forwards the acknowledgement of one relayed for another member.
     ///
-    /// - Parameters:
-    ///   - number: The number of the acknowledged probe.
-    ///   - sender: The member that responded.
-    ///   - address: The response's source address; `nil` for a stream, which is slower.
-    ///   - now: The time of receipt.
+    /// `address` is the response's source address, or `nil` for a stream, which is slower.
     mutating func receiveAck(
         _ number: UInt64,
         from sender: Sender,

@@ -1,11 +1,8 @@
-// A piece of one member's copy of the job list (its replica), sent to a member that needs it all.
-
 package import Vocabulary
 
-/// A range of objects in key order, in an encoding that only the replica code reads.
+/// A range of a replica's objects in key order, for a member that needs the whole job list.
 ///
-/// Gossip treats the bytes as opaque. The digest covers `rows`, and is verified before they are
-/// used.
+/// Only the replica code reads `rows`. The digest covers them, and is verified before their use.
 package struct SnapshotChunk: Equatable, Sendable {
     /// The position of the sender's replica when the chunk was read.
     package var position: Position

@@ -1,6 +1,4 @@
-// A priority queue: the smallest element first.
-
-/// A binary heap; elements that compare equal come out in any order.
+/// A priority queue with the smallest element first; equal elements come out in any order.
 ///
 /// - SeeAlso: Williams, "Algorithm 232: Heapsort", 1964.
 struct BinaryHeap<Element: Comparable & Sendable>: Sendable {

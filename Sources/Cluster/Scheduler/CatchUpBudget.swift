@@ -1,8 +1,6 @@
-// Rate-limits catch-up runs, so that on-time work comes first.
-
 internal import Vocabulary
 
-/// A token bucket for late starts of missed runs, refilled by elapsed time.
+/// A token bucket for late starts of missed runs, so that on-time work comes first.
 ///
 /// It holds one second's worth of permits, so that a few missed runs start at once.
 struct CatchUpBudget: Sendable {

@@ -1,6 +1,4 @@
-// Tracks claim latency, which determines how long the next node in the ranking waits.
-
-/// The round-trip times of recent claims, the store writes by which a node wins a run.
+/// The round-trip times of recent claims, which determine how long the next ranked node waits.
 struct ClaimLatency: Sendable {
     private static let limit = 200
     /// The fewest samples from which a 99th percentile is computed.

@@ -1,5 +1,3 @@
-// Iterates over a job's scheduled times within a range.
-
 internal import CronEval
 internal import Vocabulary
 

@@ -1,6 +1,4 @@
-// A queue of claimable work that serves tenants round-robin.
-
-/// A queue in which a tenant's item waits for at most one item of each other tenant.
+/// A queue of claimable work, in which an item waits for at most one item of each other tenant.
 ///
 /// - SeeAlso: Nagle, "On Packet Switches with Infinite Storage", RFC 970.
 struct FairQueue: Sendable {

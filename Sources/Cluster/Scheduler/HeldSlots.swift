@@ -1,8 +1,6 @@
-// The slots that each job holds, of a node and of its workers.
-
 package import Vocabulary
 
-/// Counts runs by the kind of slot that they take.
+/// Counts each job's runs by the kind of slot that they take, of a node or of its workers.
 package struct HeldSlots: Sendable {
     /// What a run takes.
     package enum Kind: Sendable {

@@ -1,7 +1,6 @@
 // Plans: the compiled schedules and rules shared by jobs with the same outline.
 //
-// An outline is the part of a job's definition that scheduling needs. A job's seed is its uid, from
-// which its jitter and hashed cron fields are derived.
+// An outline is the part of a job's definition that scheduling needs.
 
 internal import LockLease
 internal import Vocabulary

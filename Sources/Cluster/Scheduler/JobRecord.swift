@@ -1,7 +1,4 @@
 // The 40-byte record that the scheduler keeps in memory for each job.
-//
-// To start a due run, a node must claim it in the store. Nodes take turns to try, in an order
-// (their rank) that depends on the job's shard, which is one of 1,024 fixed groups of jobs.
 
 internal import Vocabulary
 
@@ -9,8 +6,6 @@ internal import Vocabulary
 typealias JobSlot = Int
 
 /// The part of a job's scheduling state that changes every time it fires.
-///
-/// A job's cursor, kept in the store, is the time up to which all its runs are claimed or skipped.
 struct JobState: Equatable, Sendable {
     /// What a job waits for.
     enum Phase: UInt8, Sendable {

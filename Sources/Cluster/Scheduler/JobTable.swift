@@ -1,8 +1,6 @@
-// The scheduler's in-memory table of all jobs, in less than 48 bytes per job.
-
 internal import Vocabulary
 
-/// The scheduler's table of each job's uid, revision, position, phase and plan.
+/// The table of each job's uid, revision, position, phase and plan, in under 48 bytes per job.
 ///
 /// A slot is a job's row number. A plan holds compiled schedules, and is shared by jobs with equal
 /// scheduling settings. Records are stored in pages, so that growing the table copies nothing.

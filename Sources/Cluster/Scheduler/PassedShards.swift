@@ -1,8 +1,7 @@
-// Tracks nodes with no free slot for due runs, so that the next in the ranking need not wait.
-
 internal import Vocabulary
 
-/// Tracks passes: a node's notice that it leaves the due runs of a shard (a job group) to others.
+/// Tracks passes: a node's notice that it has no slot for a shard's due runs, so that the next in
+/// the ranking need not wait.
 struct PassedShards: Sendable {
     /// The most passing nodes remembered for each shard; the oldest entry is dropped first.
     private static let limit = 8

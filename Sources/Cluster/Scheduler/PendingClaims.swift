@@ -1,7 +1,4 @@
 // Claims in flight to the store, the slots they reserve, and whether more may be sent.
-//
-// A claim asks the store for the right to start runs, and a slot is capacity for one run. A worker
-// is an application process that executes runs in slots of its own.
 
 internal import LockLease
 internal import Vocabulary
@@ -93,7 +90,7 @@ struct ClaimRequest: Sendable {
     }
 }
 
-/// This node's unanswered claims, which are requests to the store for the right to start runs.
+/// This node's unanswered claims.
 struct PendingClaims: Sendable {
     var requests: [ClaimRequest] = []
     /// Until when this node may rely on its session in the store, and so may send claims.

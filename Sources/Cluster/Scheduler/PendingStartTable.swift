@@ -1,8 +1,6 @@
-// The store's pending starts, and this node's progress on each.
-
 internal import Vocabulary
 
-/// This node's copy of the store's pending starts, such as retries and manual runs.
+/// This node's copy of the store's pending starts, and its progress on each.
 struct PendingStartTable: Sendable {
     enum Step: Sendable {
         /// Waits for its start time or its next retry.

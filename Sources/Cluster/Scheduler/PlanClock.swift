@@ -1,13 +1,10 @@
-// The clock used to plan runs and skips, corrected when this node's clock is known to be ahead.
-
 internal import Vocabulary
 
-/// This node's clock, corrected for a short while after it was found to be wrong.
+/// The clock that plans runs and skips: this node's, corrected for a while if it is found ahead.
 ///
-/// The store refuses a whole claim (a request to start a job's due runs) that reaches past its own
-/// clock, and returns its time. A node whose clock is ahead could then never claim a due run, since
-/// its claims would always include one that is not due yet. So for a while, the store's time
-/// decides which runs are due or missed.
+/// The store refuses a whole claim that reaches past its own clock, and returns its time. A node
+/// whose clock is ahead could then never claim a due run, since its claims would always include one
+/// that is not due yet. So for a while, the store's time decides which runs are due or missed.
 ///
 /// A clock that jumped forward may also be wrong. Until it has been compared with the other nodes'
 /// clocks, it causes no run to count as missed.

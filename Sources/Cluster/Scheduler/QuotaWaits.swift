@@ -1,5 +1,3 @@
-// Due runs that wait because their tenant is at its quota, and when to retry them.
-
 internal import LockLease
 internal import Vocabulary
 

@@ -1,9 +1,7 @@
-// Compiled schedules, shared by all jobs with the same text.
-
 internal import CronEval
 internal import Vocabulary
 
-/// A cache that compiles each schedule once and frees it with its last reference.
+/// A cache that compiles each schedule once for all jobs, and frees it with its last reference.
 ///
 /// `H` in a cron field stands for a value hashed from the job's seed. Such an expression is one
 /// entry, compiled on first use for each set of values. Jitter is applied at each lookup.

@@ -1,4 +1,4 @@
-// Builds claims, which ask the store for the right to start due runs, and handles their outcomes.
+// Builds claims, and handles their outcomes.
 
 internal import LockLease
 internal import Vocabulary
@@ -13,9 +13,7 @@ extension SchedulerMachine {
 
     /// The next claim, if one may be sent: a repeat of one with an unknown outcome, or a new one.
     ///
-    /// A claim advances each job's cursor, the time up to which its runs are started or skipped. A
-    /// lane is a tenant's separate queue to the store. A `JobSlot` is a job's row in the job table,
-    /// whereas a free slot is capacity for one more run.
+    /// A `JobSlot` is a job's row in the job table, whereas a free slot is capacity for one run.
     mutating func nextClaim(at now: Moment) -> [SchedulerAction] {
         guard pendingClaims.isTrusted(at: now.monotonic),
             pendingClaims.backoff.isOver(at: now.monotonic)

@@ -1,8 +1,7 @@
 // Finds due jobs and pending starts, and decides when it is this node's turn to claim.
 //
-// A node claims a run in the store before starting it. Eligible nodes try in order of rank, and one
-// without capacity announces a pass so that the next need not wait. A `JobSlot` is a row in the job
-// table, and a job's cursor is the time up to which its runs are decided: claimed or skipped.
+// Eligible nodes try in order of rank, and one without capacity announces a pass so that the next
+// need not wait. A `JobSlot` is a row in the job table.
 
 internal import Vocabulary
 
@@ -333,7 +332,7 @@ extension SchedulerMachine {
 
     // MARK: Announcements and wake-ups
 
-    /// Announces the shards (job groups) that this node leads and whose due runs are all decided.
+    /// Announces the shards that this node leads and whose due runs are all decided.
     mutating func settleActions(at now: Moment) -> [SchedulerAction] {
         // A due job that has not been examined yet is not settled.
         if let first = fires.first(jobs), first.at <= now.wall { return [] }

@@ -1,7 +1,6 @@
 // The extra data that the store needs for claims of sharded jobs and chains of dependent jobs.
 //
-// A claim asks the store for the right to start runs, and a grant is that right for one run. A
-// chain is a scheduled first job and the jobs (followers) that run after it.
+// A grant is the right to start one run, and a follower is a job that runs after another.
 
 internal import CronEval
 package import LockLease

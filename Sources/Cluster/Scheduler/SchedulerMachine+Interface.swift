@@ -1,7 +1,4 @@
 // The events and actions of the scheduler's core.
-//
-// Every node has a scheduler. Before it starts a run, it must win it with a claim, a write to the
-// shared store that requires a valid session (the node's lease there).
 
 package import CronEval
 package import LockLease

@@ -1,7 +1,6 @@
 // Adds, updates and removes jobs, each known by its slot (row in the job table), and tracks phases.
 //
-// A plan is a compiled schedule that jobs share. A job's cursor is the time up to which its runs
-// are claimed or skipped. Nodes take turns, in the order of their ranks, to claim a due run.
+// A plan is a compiled schedule that jobs share.
 
 internal import LockLease
 internal import Vocabulary

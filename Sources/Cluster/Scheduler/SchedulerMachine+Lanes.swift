@@ -3,7 +3,7 @@
 internal import LockLease
 package import Vocabulary
 
-/// The state of the lanes, which are per-tenant queues for slow claims (requests to start runs).
+/// The state of the lanes, which are per-tenant queues for slow claims.
 ///
 /// Claims take the store longer if a job depends on others, is split into shards, or shares a
 /// concurrency pool.

@@ -1,7 +1,4 @@
-// Reads jobs' cursors from the store: the time up to which each job's runs are claimed or skipped.
-//
-// A slot is a job's row in the job table. Nodes try to claim a due run in order of rank, and read
-// the cursor to learn whether another node has already done so.
+// Reads jobs' cursors from the store, to learn whether another node has claimed a due run.
 
 internal import Vocabulary
 

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// This node's share of the work on one job's timers, which are one-off starts at given times.
+/// This node's share of the work on one job's timers.
 package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
     /// The buckets of the job's timers that this node tries to claim before other nodes.

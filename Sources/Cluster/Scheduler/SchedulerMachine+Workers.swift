@@ -1,7 +1,4 @@
-// Tracks the free capacity (slots) of workers, the application processes that execute runs.
-//
-// Workers of one application share an app name, and a build numbers its release. Timers (one-off
-// starts of a job) are claimed in the store by other code, but use the same slots.
+// Tracks the free slots of workers, which timers use too, although other code claims those.
 
 package import Vocabulary
 

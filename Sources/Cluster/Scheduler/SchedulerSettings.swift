@@ -1,8 +1,3 @@
-// The scheduler's settings and their constraints.
-//
-// A node starts a run only after winning it with a claim, a write to the shared store. The nodes
-// that may run a job are ranked, and try one after another.
-
 /// Settings of ``SchedulerMachine``; the defaults suit a cluster on one network.
 package struct SchedulerSettings: Equatable, Sendable {
     /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 2 s.
@@ -39,7 +34,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     package var batchLimit = 250
     /// The most claims in flight at once, excluding those of chains, shards and pools; at least 1.
     package let requestLimit = 2
-    /// The most jobs whose cursor (last decided time) is fetched in one store read; at least 1.
+    /// The most jobs whose cursor is fetched in one store read; at least 1.
     package var readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
     package var readLimit = 4_000

@@ -1,8 +1,6 @@
-// Tracks how far each virtual shard (a job group) is settled: all due runs are claimed or skipped.
-
 internal import Vocabulary
 
-/// Tracks the reports of settled shards (notes) from other nodes, and those this node may send.
+/// Tracks the notes, of other nodes and this one, that all due runs of a shard are decided.
 struct SettledShards: Sendable {
     /// The latest note for each shard.
     private var reported = Array(repeating: Instant.startOfTime, count: VirtualShard.count)

@@ -1,8 +1,6 @@
-// Due runs that wait because their job or tenant has its share of the slots.
-
 internal import Vocabulary
 
-/// The items that may not take a slot although one is free.
+/// Due items that may not take a free slot, because their job or tenant has its share.
 ///
 /// They wait apart from the others, so that retrying them costs nothing while their share is used.
 struct ShareWaits: Sendable {

@@ -1,8 +1,6 @@
-// Remembers when the store could not be reached, for jobs that skip what was due meanwhile.
-
 internal import Vocabulary
 
-/// The recent and ongoing store outages.
+/// The recent and ongoing store outages, for jobs that skip what was due meanwhile.
 struct StoreOutages: Equatable, Sendable {
     /// Why the store counts as unavailable; each reason is cleared by a different event.
     enum Reason: Int, CaseIterable {

@@ -22,7 +22,7 @@ struct Timeline: Sendable {
     let periods: [Period]
     /// When the job's last era ended; an era is a past period with one schedule and pause state.
     ///
-    /// The job's cursor (last decided time) must move past it even if nothing was due. Old eras are
+    /// The job's cursor must move past it even if nothing was due. Old eras are
     /// discarded, so a cursor left in one would produce runs from the wrong schedule.
     let lastEraEnd: Instant?
     /// The time up to which computed due times may be wrong, because older eras were discarded.

@@ -1,9 +1,8 @@
-// Finds a job's slot (its row in the job table) by its uid, in five to six bytes per job.
-
-/// A hash table of slots: 4,096 small tables with open addressing, each grown by a quarter.
+/// Finds a job's slot (its row in the job table) by its uid, in five to six bytes per job.
 ///
 /// An entry holds a slot and six bits of the hash, so a lookup rarely reads another job's record.
-/// The small tables grow one at a time, so no single edit rehashes ten million jobs.
+/// There are 4,096 small tables with open addressing. They grow one at a time, by a quarter, so no
+/// single edit rehashes ten million jobs.
 ///
 /// - SeeAlso: Knuth, "The Art of Computer Programming", volume 3, 6.4, algorithm L, and R for
 ///   removal.

@@ -1,5 +1,3 @@
-// Which of the scheduler's requests to be woken need a timer, and which timers still count.
-
 package import Vocabulary
 
 /// Keeps one effective timer for a scheduler, on an event loop whose timers cannot be cancelled.

@@ -1,11 +1,6 @@
-// Due runs that wait for a free worker slot.
-//
-// A worker is a process of an application (app) that takes runs from this node, one for each free
-// slot. The node claims a run in the store only when a suitable worker can take it.
-
 internal import Vocabulary
 
-/// The free slots of this node's workers, and what waits for them.
+/// The free slots of this node's workers, and the due runs that are not claimed until one is free.
 struct WorkerWaits: Sendable {
     private var slots: [AppName: [WorkerSlots]] = [:]
     /// The runs won since the free slots were last reported.

@@ -1,5 +1,3 @@
-// The channels, templates and policies in the job list.
-
 internal import Documents
 internal import Fields
 package import Sealing

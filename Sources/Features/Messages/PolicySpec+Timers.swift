@@ -1,4 +1,4 @@
-// Finds alert policy settings that do not apply to timers, which are one-off delayed job starts.
+// Finds alert policy settings that do not apply to timers.
 
 package import Vocabulary
 internal import Fields

@@ -1,5 +1,3 @@
-// How much of the notifier's memory each tenant's unsent messages take.
-
 internal import Messages
 
 /// Counts queued bytes of alerts and other messages separately, so mailings cannot block alerts.

@@ -15,8 +15,7 @@ package enum CommitResult: Sendable {
 
 /// A pure state machine whose commits each replace the notifier's record by compare-and-set.
 ///
-/// The notifier is the one node that sends alerts. Its record names that node and the last event
-/// processed, so a notifier that has been replaced can no longer commit.
+/// The record names the node and the last event processed, so a replaced notifier cannot commit.
 struct Committer {
     /// The next step after a commit.
     enum Progress: Equatable {

@@ -1,11 +1,11 @@
-// Reads the inbox: store entries by which members ask the notifier to send or cancel a message.
-
 internal import Documents
 internal import LockLease
 internal import Operations
 internal import Vocabulary
 
-/// Cycles through the inbox page by page, so one tenant's backlog cannot starve the others.
+/// Reads the store entries by which members ask the notifier to send or cancel a message.
+///
+/// It cycles through them page by page, so one tenant's backlog cannot starve the others.
 struct Inbox: Sendable {
     /// Whether one message is to be sent (posted), cancelled (withdrawn), or both.
     struct Item: Equatable {

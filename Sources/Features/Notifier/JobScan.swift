@@ -1,5 +1,3 @@
-// Reads the waiting work of the jobs that one health scan examines.
-
 internal import CronEval
 internal import Gossip
 internal import JobList

@@ -33,7 +33,7 @@ package struct JobSnapshot: Sendable {
     var missingPing: Obligation.Work?
     /// The next time at which a ping can become missing.
     var pingDeadline: Instant?
-    /// The problem with the job's timers (one-off delayed starts), if there is one.
+    /// The problem with the job's timers, if there is one.
     package var timers: TimerIncident?
     /// How the job's timers have fared since their problem was last seen, if it is over.
     var timersAfterProblem = TimerIncident.Outcome.succeeded

@@ -1,5 +1,3 @@
-// Alerts on a single problem without using the store.
-
 package import Messages
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What the notifier, which sends the cluster's messages, needs from the member that it runs on.
+// What the notifier needs from the member that it runs on.
 
 package import CronEval
 package import Gossip
@@ -94,7 +94,7 @@ extension SendingHost {
     }
 }
 
-/// Caches the channels, templates and alert policies until the local job list (replica) changes.
+/// Caches the channels, templates and alert policies until the replica changes.
 package actor MessageRuleCache {
     private let replica: Replica
     private var rules = MessageRules()

@@ -1,4 +1,4 @@
-// A node's decisions as the notifier (the one elected node that sends messages) or as a standby.
+// A node's decisions as the notifier or as a standby.
 
 package import Gossip
 package import LockLease

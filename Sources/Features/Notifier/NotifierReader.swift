@@ -1,5 +1,3 @@
-// Reads data for the notifier, the one node that tracks incidents and sends messages.
-
 internal import CronEval
 internal import Gossip
 internal import JobList
@@ -10,8 +8,6 @@ internal import Platform
 internal import Vocabulary
 
 /// Performs the reads that ``NotifierMachine`` asks for, and makes no decisions.
-///
-/// It reads the store's ledger (its key-value area) and the replica (the local job list).
 actor NotifierReader {
     private let host: any NotifierHost
     private let rules: MessageRuleCache

@@ -1,5 +1,3 @@
-// One node's term as the notifier: read, decide, commit, and only then send.
-
 internal import Gossip
 internal import LockLease
 internal import Messages
@@ -7,7 +5,7 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// The state of the elected node that sends alerts, for as long as it has that role.
+/// One node's term as the notifier: read, decide, commit, and only then send.
 ///
 /// It works in rounds of limited size per tenant. Each reads run events from the store, and may
 /// include a scan, which looks for problems that produce no event.

@@ -1,4 +1,4 @@
-// The outgoing messages of the notifier (the elected node that sends alerts), queued by channel.
+// The outgoing messages of the notifier, queued by channel.
 
 internal import LockLease
 internal import Messages

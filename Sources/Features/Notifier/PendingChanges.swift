@@ -1,4 +1,4 @@
-// Splits the pending store writes of the notifier (the node that sends alerts) into commits.
+// Splits the pending store writes of the notifier into commits.
 
 internal import LockLease
 internal import Operations

@@ -16,7 +16,7 @@ package struct RecoveredState: Sendable {
     package init() {}
 }
 
-/// What the notifier, the node that sends alerts, needs for one read-decide-commit round.
+/// What the notifier needs for one read-decide-commit round.
 package struct RoundRequest: Sendable {
     package let checkpoint: NotifierRecord.Checkpoint
     /// The jobs that have an incident.

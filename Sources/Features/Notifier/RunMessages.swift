@@ -1,5 +1,3 @@
-// Messages sent on behalf of this node's runs.
-
 internal import Gossip
 internal import JobList
 internal import LockLease
@@ -8,7 +6,7 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Queues runs' messages in the store for the notifier, the one elected node that sends them.
+/// Queues the messages of this node's runs in the store, for the notifier to send.
 package struct RunMessages: Sendable {
     /// The pause before a mail with a run's output is offered to the store again.
     private static let mailRetryPause = Duration.seconds(5)

@@ -1,11 +1,10 @@
-// Detects whether the store is available to this node.
-
 internal import Messages
 internal import Vocabulary
 
-/// Counts the two-second ticks during which a store request has gone unanswered; performs no I/O.
+/// Detects whether the store is available to this node; performs no I/O.
 ///
-/// It counts ticks rather than seconds, so that a stalled process does not blame the store.
+/// It counts the two-second ticks during which a request has gone unanswered, rather than seconds,
+/// so that a stalled process does not blame the store.
 struct StoreHealth {
     /// The timeout in ticks, which is at least ten seconds.
     private static let timeoutTicks = 6

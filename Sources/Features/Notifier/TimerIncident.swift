@@ -1,4 +1,4 @@
-// Detects problems with a job's timers, which are one-off delayed starts.
+// Detects problems with a job's timers.
 
 package import Gossip
 package import LockLease

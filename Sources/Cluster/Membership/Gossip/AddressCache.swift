@@ -1,5 +1,3 @@
-// Resolves peer addresses: numeric ones immediately, host names on a dedicated thread.
-
 internal import Gossip
 internal import Platform
 internal import Synchronization
@@ -7,8 +5,8 @@ internal import Vocabulary
 
 /// Resolves and caches the address strings given by peers and operators.
 ///
-/// A host name stands for all its addresses, which may change between lookups. One DNS name for the
-/// whole cluster can therefore replace a list of members.
+/// A host name is resolved on a dedicated thread, and stands for all its addresses, which may
+/// change between lookups. One DNS name for the whole cluster can so replace a list of members.
 final class AddressCache: Sendable {
     typealias LookUp = @Sendable (_ host: String, _ port: UInt16) async -> [SocketAddress]
 

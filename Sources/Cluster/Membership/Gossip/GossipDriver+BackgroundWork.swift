@@ -1,4 +1,4 @@
-// Gossip's slow work: TCP requests (streams), files, and the replica (the local job list).
+// Gossip's slow work: TCP requests (streams), files, and the replica.
 
 internal import Gossip
 internal import JobList

@@ -1,9 +1,3 @@
-// The sockets, threads and files around the gossip state machine.
-//
-// Gossip tells nodes and masters who is alive, and spreads changes to their local copies (replicas)
-// of the job list. A position identifies a commit to that list, and a batch holds its changes.
-// Packets travel by UDP, and streams are TCP connections for larger exchanges.
-
 package import Gossip
 package import JobList
 package import Platform
@@ -11,9 +5,10 @@ internal import Sealing
 internal import Synchronization
 package import Vocabulary
 
-/// One peer's gossip, on a thread of its own.
+/// The sockets and files around one peer's ``GossipMachine``, on a thread of its own.
 ///
-/// Stop it with ``leave()`` or ``stop()``; until then it keeps itself alive.
+/// Packets travel by UDP, and streams are TCP connections for larger exchanges. Stop the driver
+/// with ``leave()`` or ``stop()``; until then it keeps itself alive.
 package actor GossipDriver {
     /// Work that may have to wait, and must not block the event loop.
     enum BackgroundWork: Sendable {

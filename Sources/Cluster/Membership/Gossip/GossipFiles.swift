@@ -1,9 +1,7 @@
-// The two small files that gossip keeps: its boot epoch and the last known members.
-
 internal import Platform
 internal import Vocabulary
 
-/// Reads and writes the gossip state that survives a restart.
+/// Reads and writes the gossip state that survives a restart: the boot epoch and the known members.
 enum GossipFiles {
     static let memberLimit = 1_000
 

@@ -1,8 +1,6 @@
-// One port for datagrams and streams.
-
 internal import Platform
 
-/// Opens the two sockets of a peer.
+/// Opens the two sockets of a peer, for datagrams and for streams, on one port.
 enum GossipSockets {
     /// Binds both sockets to `address`; port 0 picks a port that is free for both.
     static func open(

@@ -1,8 +1,6 @@
-// Packet encryption: reading or writing a packet requires one of the cluster's keys.
-
 internal import Sealing
 
-/// Encrypts and decrypts packets.
+/// Encrypts and decrypts packets, which requires one of the cluster's keys.
 ///
 /// `S G version key | session 8 | counter 8 | ciphertext`. The header and the cluster's id are the
 /// additional authenticated data. The nonce is session, counter and zeros. It never repeats, since

@@ -49,15 +49,10 @@ enum PacketFilter {
     /// The type of a padding frame, which readers skip and which takes at least three bytes.
     private static let paddingType: UInt8 = 0x42
 
-    /// Pads the packet `plain` to `pingLength` if it contains a ping.
+    /// Pads `plain`, the encoded `frames`, to `pingLength` within `limit` if it contains a ping.
     ///
-    /// A peer that does not know us replies with no more bytes than it received.
-    ///
-    /// - Parameters:
-    ///   - plain: The encoded `frames`.
-    ///   - frames: The packet's contents.
-    ///   - limit: The maximum length.
-    /// - Returns: Bytes that decode to the same frames.
+    /// A peer that does not know us replies with no more bytes than it received. The result decodes
+    /// to the same frames.
     static func paddedIfPing(_ plain: [UInt8], of frames: [Frame], upTo limit: Int) -> [UInt8] {
         let missing = min(pingLength, limit) - plain.count
         let isPing = frames.contains { frame in

@@ -1,5 +1,3 @@
-// Outgoing packets; a packet for several peers is encoded and encrypted only once.
-
 internal import Gossip
 internal import Platform
 

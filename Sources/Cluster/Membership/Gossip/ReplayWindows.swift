@@ -1,6 +1,4 @@
-// Replay protection, which accepts each packet only once.
-
-/// Tracks each sender's highest packet counter, and which of the last 1,024 packets have arrived.
+/// Replay protection: each sender's highest packet counter, and which of the last 1,024 have come.
 ///
 /// A sender is identified by its session, a random number that its process chooses at startup.
 struct ReplayWindows {

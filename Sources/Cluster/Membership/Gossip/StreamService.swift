@@ -1,15 +1,13 @@
-// Sends and serves stream requests between peers, on a dedicated thread.
-//
-// Peers exchange member lists, and read each other's copy (replica) of the job list: as batches of
-// changes, as a full snapshot in chunks, or as checksums to compare (an audit).
-
 internal import Gossip
 internal import JobList
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Serves and opens streams (encrypted TCP connections), so that slow peers never delay a ping.
+/// Serves and opens streams (encrypted TCP) on its own thread, so slow peers never delay a ping.
+///
+/// Peers exchange member lists, and read each other's replica: as batches of changes, as a full
+/// snapshot in chunks, or as checksums to compare (an audit).
 actor StreamService {
     static let timeout = Duration.seconds(5)
     /// The timeout of an audit request, for which the peer may have to read its whole replica.

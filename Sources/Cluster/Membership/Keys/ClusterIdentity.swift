@@ -1,5 +1,3 @@
-// Which cluster a member belongs to.
-
 package import Sealing
 
 /// The cluster's id on the wire, derived from its key without revealing anything about it.

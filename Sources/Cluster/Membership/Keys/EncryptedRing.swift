@@ -1,10 +1,8 @@
-// The stored form of a key ring, which only the members it was encrypted for can read.
-
 internal import Documents
 package import Sealing
 package import Vocabulary
 
-/// The body of the `keyring` object.
+/// The stored form of a key ring: the body of the `keyring` object.
 ///
 /// The ring is encrypted with a one-time key, and that key is encrypted for each member's public
 /// key. The keys' non-secret metadata is stored alongside in plaintext.

@@ -1,10 +1,8 @@
-// A member's current key ring, shared by all code that encrypts, decrypts or authenticates.
-
 package import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// A member's keys, which can be replaced while packets are in flight.
+/// A member's key ring, shared by all its code; it can be replaced while packets are in flight.
 package final class GossipKeys: Sendable {
     /// The subkeys and token derived from one key of the ring.
     struct Derived: Sendable {

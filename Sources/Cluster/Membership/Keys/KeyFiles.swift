@@ -1,10 +1,8 @@
-// The two secret files in a member's folder: its key ring and its identity.
-
 package import Platform
 package import Sealing
 internal import Vocabulary
 
-/// Reads and writes the key files that only the member itself may read.
+/// Reads and writes the key ring and the identity, in files that only the member itself may read.
 package enum KeyFiles {
     /// The ring that a member starts with: the newer of its own saved ring and the operator's.
     ///

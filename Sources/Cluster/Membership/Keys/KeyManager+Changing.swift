@@ -34,13 +34,9 @@ extension KeyManager {
     /// Adds a key that is not active yet, and encrypts it for every member.
     ///
     /// An existing pending key is kept instead, unless a member in `forgetting` has received it.
+    /// Those members receive no more keys, unless they register again. `audit` is written in the
+    /// same commit.
     ///
-    /// - Parameters:
-    ///   - key: The new key.
-    ///   - forgetting: Members that receive no more keys, unless they register again.
-    ///   - now: The time of the change.
-    ///   - author: The name of the caller that makes the change.
-    ///   - audit: Written in the same commit.
     /// - Returns: The current ring, whose last key is the pending one.
     /// - Throws: Why no key can be added, or why the store's ring could not be replaced.
     package func add(

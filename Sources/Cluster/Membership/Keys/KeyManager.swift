@@ -1,8 +1,3 @@
-// Keeps a member's keys up to date from the store, where they are encrypted for its identity.
-//
-// A member is a node or master, and its identity is its own key pair. The key ring is the versioned
-// set of keys that all members share, to encrypt gossip and stored secrets.
-
 internal import Gossip
 internal import JobList
 package import LockLease
@@ -13,8 +8,9 @@ internal import Vocabulary
 
 /// Registers this member in the store, and installs every newer key ring encrypted for it.
 ///
-/// Keys travel only through the store, so a member that was offline still gets them. Gossip merely
-/// signals a change, because a holder of an old key can still gossip.
+/// Keys travel only through the store, encrypted for each member's identity (its own key pair), so
+/// a member that was offline still gets them. Gossip merely signals a change, because a holder of
+/// an old key can still gossip.
 package final class KeyManager: Sendable {
     /// This member's name, data folder and key pair.
     struct LocalMember: Sendable {

@@ -1,11 +1,9 @@
-// A member's registration in the job list: its gossip address and public key.
-
 internal import Documents
 package import Gossip
 package import Sealing
 package import Vocabulary
 
-/// The body of a `member` object.
+/// A member's registration in the job list: the body of a `member` object.
 package struct MemberDocument: Equatable, Sendable {
     package var role: MemberRole
     /// The member's gossip address, `host:port`.

@@ -1,13 +1,11 @@
-// The stored public key of the recovery file.
-//
-// An operator keeps that file, whose private key lets a new master decrypt the cluster's keys.
-
 internal import Documents
 package import LockLease
 package import Sealing
 internal import Vocabulary
 
 /// The public key of the recovery file, for which masters encrypt the key ring and backups' keys.
+///
+/// An operator keeps that file, whose private key lets a new master decrypt the cluster's keys.
 package struct RecoveryRecord: Sendable {
     /// The recipient name used to encrypt the key ring for the file; no member can have this name.
     static let recipient = NodeName("(recovery)")

@@ -1,12 +1,10 @@
-// The services that nodes and masters share: the store, the replica, keys and gossip.
-
 package import Gossip
 package import JobList
 package import LockLease
 package import Platform
 package import Vocabulary
 
-/// The components common to all members, opened but not yet running.
+/// The components that nodes and masters have in common, opened but not yet running.
 package struct MemberServices: Sendable {
     /// The configuration from which the services are opened.
     package struct Plan: Sendable {

@@ -1,8 +1,6 @@
-// The tags that operators give to nodes.
-
 internal import Vocabulary
 
-/// Validates tags, wherever they are given: in settings, to `join`, or for a join token.
+/// Validates nodes' tags, wherever they are given: in settings, to `join`, or for a join token.
 package enum NodeTags {
     /// The tag in which a node publishes the version of its time zone data.
     package static let zoneData = "tzdata"

@@ -1,10 +1,8 @@
-// The settings for an outbound proxy.
-
 package import CommandTable
 package import Platform
 internal import Vocabulary
 
-/// The proxy for HTTP tasks, alerts, single sign-on and traces.
+/// The outbound proxy for HTTP tasks, alerts, single sign-on and traces.
 package struct ProxySettings: Sendable {
     static let options: [Option] = [
         .text("proxy", "URL", "The proxy for HTTP tasks, alerts, sign-on and traces"),

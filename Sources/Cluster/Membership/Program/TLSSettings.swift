@@ -1,5 +1,3 @@
-// A member's HTTPS settings.
-
 package import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// The state machine that tracks all incidents.
-
 package import Vocabulary
 
 /// Opens and closes incidents based on observations, and decides whom to notify.

@@ -1,5 +1,3 @@
-// Which cluster an alert comes from.
-
 internal import Vocabulary
 
 /// The cluster's name and console URL, which masters advertise in their gossip tags.

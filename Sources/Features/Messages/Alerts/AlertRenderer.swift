@@ -1,8 +1,6 @@
-// The default wording of alerts, used when no template overrides it.
-
 internal import Vocabulary
 
-/// Renders alerts in English or Chinese.
+/// Renders alerts in English or Chinese, in the default wording unless a template overrides it.
 package struct AlertRenderer {
     /// The size limit in bytes for an alert's text, which is copied for each recipient.
     package static let byteLimit = 64 << 10

@@ -1,5 +1,3 @@
-// Incidents: problems that stay open until an observation resolves them.
-
 package import Fields
 package import Vocabulary
 

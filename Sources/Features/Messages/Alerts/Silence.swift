@@ -1,5 +1,3 @@
-// Silences and acknowledgements, which suppress alerts.
-
 package import Fields
 package import Vocabulary
 

@@ -1,10 +1,8 @@
-// Requests to notification providers.
-
 internal import Documents
 internal import Sealing
 internal import Vocabulary
 
-/// An HTTP request, or a mail.
+/// An HTTP request to a notification provider, or a mail.
 package struct ChannelRequest: Sendable {
     package var method = "POST"
     package var url: String

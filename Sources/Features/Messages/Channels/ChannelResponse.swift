@@ -1,5 +1,3 @@
-// Responses from notification providers.
-
 internal import Documents
 package import Vocabulary
 

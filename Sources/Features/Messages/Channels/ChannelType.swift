@@ -1,6 +1,4 @@
-// The services that Rota can send messages to, and their limits.
-
-/// The service that a channel sends to.
+/// The service that a channel sends to, with its limits.
 package enum ChannelType: String, CaseIterable, Sendable {
     case mail, sendmail, webhook, dingtalk, wecom, feishu, slack, teams, telegram, pagerduty,
         alertmanager, http

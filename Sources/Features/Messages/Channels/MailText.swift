@@ -1,5 +1,3 @@
-// Encodes a message as an email.
-
 internal import Sealing
 internal import Vocabulary
 

@@ -1,8 +1,6 @@
-// The sender or the recipient of a mail.
-
 internal import Vocabulary
 
-/// One address that is safe in a header, in SMTP and as an argument of sendmail.
+/// A mail's sender or recipient: one address that is safe in a header, in SMTP and for sendmail.
 package struct Mailbox: Equatable, Sendable {
     /// The display name, which may be empty.
     private(set) var name = ""

@@ -1,5 +1,3 @@
-// A single attempt to send a message.
-
 package import Fields
 package import Vocabulary
 

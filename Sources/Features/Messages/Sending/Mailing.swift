@@ -1,5 +1,3 @@
-// The messages that a task or a caller asks for.
-
 internal import Documents
 package import Vocabulary
 

@@ -1,9 +1,7 @@
-// Message templates: documents with placeholders.
-
 internal import Fields
 package import Vocabulary
 
-/// A template in one language.
+/// A document with placeholders, in one language.
 package struct MessageTemplate: Sendable {
     /// The variables available in alerts, in addition to those of ``TaskTemplate``.
     package static let alertNames = [

@@ -1,5 +1,3 @@
-// Renders several message templates under one size limit.
-
 internal import Vocabulary
 
 /// Renders templates against a shared byte budget.

@@ -1,5 +1,3 @@
-// Work that Rota must complete by a deadline.
-
 package import Vocabulary
 internal import Messages
 

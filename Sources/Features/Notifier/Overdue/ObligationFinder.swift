@@ -1,5 +1,3 @@
-// Finds past-due work, excluding intentional waits.
-
 internal import JobList
 internal import LockLease
 internal import Manifests

@@ -1,10 +1,8 @@
-// Tracks times that come due before the periodic health scan reaches their jobs again.
-
 internal import Vocabulary
 
 /// Caches the next due time of each scanned job; performs no I/O.
 ///
-/// A full round over 100,000 jobs takes minutes, so this lets a job be checked when it is due.
+/// Scanning 100,000 jobs takes minutes, so this lets a job be checked when it is due.
 struct UpcomingTimes: Sendable {
     struct Entry: Hashable, Sendable {
         let job: ObjectKey
