@@ -1,8 +1,6 @@
-// The queue of membership updates to gossip, bounded at one entry per member.
-
 internal import Vocabulary
 
-/// The members with a pending update, and how often each update has been transmitted.
+/// The membership updates to gossip, at most one per member, and how often each has been sent.
 struct BroadcastQueue: Equatable, Sendable {
     private struct Broadcast: Equatable, Sendable {
         let about: NodeName
@@ -14,6 +12,8 @@ struct BroadcastQueue: Equatable, Sendable {
 
     /// How many updates that do not fit may be skipped while filling a packet.
     private static let skipLimit = 3
+    /// A packet with no more free bytes than this counts as full.
+    private static let minRoom = 32
 
     /// Two FIFO queues per transmit count, the urgent one first; a slice drops its head in O(1).
     private var queues: [ArraySlice<Broadcast>] = []
@@ -26,10 +26,8 @@ struct BroadcastQueue: Equatable, Sendable {
 
     /// Queues a new update about `name`, with a transmit count of zero.
     ///
-    /// - Parameters:
-    ///   - name: The member that the update is about.
-    ///   - accuser: The member that detected the change.
-    ///   - isUrgent: True for suspicions and refutations, which go first at equal counts.
+    /// `accuser` has detected the change. Suspicions and refutations are urgent, and go first at
+    /// equal counts.
     mutating func add(_ name: NodeName, by accuser: NodeName, isUrgent: Bool) {
         lastSerial += 1
         serials[name] = lastSerial
@@ -64,8 +62,8 @@ struct BroadcastQueue: Equatable, Sendable {
         var frames: [Frame] = []
         var dequeued: [(Broadcast, Int)] = []
         var skipped = 0
-        for rank in queues.indices where left > 32 && skipped < Self.skipLimit {
-            for _ in 0..<queues[rank].count where left > 32 && skipped < Self.skipLimit {
+        for rank in queues.indices where left > Self.minRoom && skipped < Self.skipLimit {
+            for _ in 0..<queues[rank].count where left > Self.minRoom && skipped < Self.skipLimit {
                 guard let broadcast = queues[rank].popFirst() else { break }
                 entries -= 1
                 guard serials[broadcast.about] == broadcast.serial else { continue }

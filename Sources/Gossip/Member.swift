@@ -14,11 +14,8 @@ package struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConverti
     package var description: String { text }
 }
 
-/// The role of a member.
 package enum MemberRole: UInt8, CaseIterable, Sendable {
-    /// Runs jobs.
     case node = 0
-    /// Edits the job list and serves users.
     case master = 1
 }
 
@@ -97,7 +94,7 @@ package struct Member: Equatable, Sendable {
     /// The member's software release, in human-readable form.
     package var release: String
     /// The newest wire format it reads.
-    package var wireVersion: UInt8
+    package var wireVersion = PacketCodec.version
     /// The version of its time zone data, such as `2026a`; empty if not reported.
     package var zoneData: String
     /// Time zones that jobs name and its host lacks, the first few by name.
@@ -125,7 +122,6 @@ package struct Member: Equatable, Sendable {
         version: MemberVersion,
         position: Position = .start,
         release: String = "",
-        wireVersion: UInt8 = PacketCodec.version,
         zoneData: String = ""
     ) {
         self.name = name
@@ -137,7 +133,6 @@ package struct Member: Equatable, Sendable {
         self.version = version
         self.position = position
         self.release = release
-        self.wireVersion = wireVersion
         self.zoneData = zoneData
     }
 

@@ -56,7 +56,7 @@ package enum PacketCodec {
                 throw reader.makeError(.outOfRange("frames", value: "more than \(frameLimit)"))
             }
             let code = try reader.byte()
-            var inner = try reader.nestedReader("a frame", upTo: 65_535)
+            var inner = try reader.nestedReader("a frame", upTo: WireLimit.frame)
             guard let type = FrameType(rawValue: code) else {
                 guard code & 0x80 == 0 else { throw reader.makeError(.unknownFrame(code)) }
                 continue
@@ -113,12 +113,8 @@ package enum PacketCodec {
         switch type {
         case .ping:
             let number = try body.unsigned("a number")
-            let target = try body.text("a node's name", upTo: WireLimit.name)
-            return .ping(
-                number,
-                target: target.isEmpty ? nil : NodeName(target),
-                from: try body.sender()
-            )
+            let target = try body.text("a node's name", upTo: WireLimit.name).nonEmpty
+            return .ping(number, target: target.map { NodeName($0) }, from: try body.sender())
         case .ack: return .ack(try body.unsigned("a number"), from: try body.sender())
         case .pingRequest:
             let number = try body.unsigned("a number")
@@ -176,7 +172,7 @@ extension ByteWriter {
             put(order.run.text)
             put(order.author)
             put(order.requestedAt)
-            put(byte: order.grace == nil ? 0 : 1)
+            put(order.grace != nil)
             put(order.grace?.milliseconds ?? 0)
         case .settled(let shards):
             put(byte: SignalCode.settled)
@@ -256,10 +252,8 @@ extension ByteReader {
 
     private mutating func outageQuestion() throws(UnreadableValue) -> OutageQuestion {
         let session = SessionID(try number())
-        return OutageQuestion(
-            of: session,
-            at: MonotonicInstant(sinceBoot: .milliseconds(try number()))
-        )
+        let askedAt = MonotonicInstant(sinceBoot: .milliseconds(try number()))
+        return OutageQuestion(of: session, at: askedAt)
     }
 
     private mutating func lastNodes() throws(UnreadableValue) -> [LastNode] {

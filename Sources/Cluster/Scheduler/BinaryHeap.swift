@@ -1,6 +1,4 @@
-// A priority queue: the smallest element first.
-
-/// A binary heap; elements that compare equal come out in any order.
+/// A priority queue with the smallest element first; equal elements come out in any order.
 ///
 /// - SeeAlso: Williams, "Algorithm 232: Heapsort", 1964.
 struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
@@ -14,6 +12,9 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
     var isEmpty: Bool { elements.isEmpty }
     var count: Int { elements.count }
     var first: Element? { elements.first }
+
+    /// Whether so few of the elements are `live` that rebuilding the heap from them is worth it.
+    func isMostlyStale(live: Int) -> Bool { count > 64 && count > 4 * live }
 
     mutating func insert(_ element: Element) {
         elements.append(element)

@@ -1,7 +1,4 @@
 // The 40-byte record that the scheduler keeps in memory for each job.
-//
-// To start a due run, a node must claim it in the store. Nodes take turns to try, in an order
-// (their rank) that depends on the job's shard, which is one of 1,024 fixed groups of jobs.
 
 internal import Vocabulary
 
@@ -9,8 +6,6 @@ internal import Vocabulary
 typealias JobSlot = Int
 
 /// The part of a job's scheduling state that changes every time it fires.
-///
-/// A job's cursor, kept in the store, is the time up to which all its runs are claimed or skipped.
 struct JobState: Equatable, Sendable {
     /// What a job waits for.
     enum Phase: UInt8, Sendable {
@@ -95,12 +90,15 @@ struct JobRecord: Sendable {
     private static let beginning: UInt64 = 0
     private static let overflowCode: UInt64 = 1
     private static let shardShift: UInt64 = 44
+    private static let shardMask: UInt64 = 0x3FF
     private static let phaseShift: UInt64 = 54
     private static let cursorFlag: UInt64 = 1 << 58
     private static let aheadFlag: UInt64 = 1 << 59
     private static let turnFlag: UInt64 = 1 << 60
     private static let loadMarkerFlag: UInt64 = 1 << 61
     private static let locationShift: UInt64 = 62
+
+    static var blank: Self { Self(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0)) }
 
     init(key: JobKey, shard: VirtualShard) {
         self.key = key
@@ -111,12 +109,12 @@ struct JobRecord: Sendable {
         var copy = self
         copy.key = key
         copy.state =
-            state & ~(0x3FF << Self.shardShift) | UInt64(shard.number) << Self.shardShift
+            state & ~(Self.shardMask << Self.shardShift) | UInt64(shard.number) << Self.shardShift
         return copy
     }
 
     var shard: VirtualShard {
-        VirtualShard(number: Int(state >> Self.shardShift & 0x3FF))
+        VirtualShard(number: Int(state >> Self.shardShift & Self.shardMask))
     }
 
     var phase: JobState.Phase {
@@ -171,7 +169,8 @@ struct JobRecord: Sendable {
         } else if job.position != .startOfTime {
             (code, overflow) = (Self.overflowCode, time)
         }
-        let kept: UInt64 = 0x3FF << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
+        let kept: UInt64 =
+            Self.shardMask << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
         state =
             state & kept | code | UInt64(job.phase.rawValue) << Self.phaseShift
             | (job.knowsCursor ? Self.cursorFlag : 0) | (job.isAhead ? Self.aheadFlag : 0)

@@ -1,8 +1,6 @@
-// The scheduler's in-memory table of all jobs, in less than 48 bytes per job.
-
 internal import Vocabulary
 
-/// The scheduler's table of each job's uid, revision, position, phase and plan.
+/// The table of each job's uid, revision, position, phase and plan, in under 48 bytes per job.
 ///
 /// A slot is a job's row number. A plan holds compiled schedules, and is shared by jobs with equal
 /// scheduling settings. Records are stored in pages, so that growing the table copies nothing.
@@ -137,8 +135,7 @@ struct JobTable: Sendable {
         }
         guard end < UIDTable.limit else { return nil }
         if end & (Self.pageSize - 1) == 0 {
-            let empty = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
-            pages.append(Array(repeating: empty, count: Self.pageSize))
+            pages.append(Array(repeating: .blank, count: Self.pageSize))
         }
         end += 1
         return end - 1
@@ -151,7 +148,7 @@ struct JobTable: Sendable {
         if !overflow.isEmpty { overflow[slot] = nil }
         table.remove(slot, key.hash) { [pages] in Self.hash(of: $0, in: pages) }
         uids.release(key)
-        var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
+        var record = JobRecord.blank
         record.origin = Self.noPlan
         record.links = UInt64(vacant)
         self[record: slot] = record

@@ -1,7 +1,4 @@
 // Claims in flight to the store, the slots they reserve, and whether more may be sent.
-//
-// A claim asks the store for the right to start runs, and a slot is capacity for one run. A worker
-// is an application process that executes runs in slots of its own.
 
 internal import LockLease
 internal import Vocabulary
@@ -13,9 +10,7 @@ struct Backoff: Sendable {
     private var failures = 0
     private(set) var until: MonotonicInstant?
 
-    func isOver(at now: MonotonicInstant) -> Bool {
-        until.map { $0 <= now } ?? true
-    }
+    func isOver(at now: MonotonicInstant) -> Bool { until.isNil(orAtMost: now) }
 
     mutating func fail(
         at now: MonotonicInstant,
@@ -95,7 +90,7 @@ struct ClaimRequest: Sendable {
     }
 }
 
-/// This node's unanswered claims, which are requests to the store for the right to start runs.
+/// This node's unanswered claims.
 struct PendingClaims: Sendable {
     var requests: [ClaimRequest] = []
     /// Until when this node may rely on its session in the store, and so may send claims.

@@ -1,8 +1,6 @@
-// The store's pending starts, and this node's progress on each.
-
 internal import Vocabulary
 
-/// This node's copy of the store's pending starts, such as retries and manual runs.
+/// This node's copy of the store's pending starts, and its progress on each.
 struct PendingStartTable: Sendable {
     enum Step: Sendable {
         /// Waits for its start time or its next retry.
@@ -49,17 +47,13 @@ struct PendingStartTable: Sendable {
             }
         }
         if entries.isEmpty { alarms = BinaryHeap() }
-        for pendingStart in list {
-            if entries[pendingStart.id] == nil {
-                entries[pendingStart.id] = Entry(
-                    pendingStart: pendingStart,
-                    step: .waiting,
-                    at: now
-                )
-                wait(pendingStart.id, .waiting, until: max(pendingStart.notBefore, now))
+        for start in list {
+            if entries[start.id] == nil {
+                entries[start.id] = Entry(pendingStart: start, step: .waiting, at: now)
+                wait(start.id, .waiting, until: max(start.notBefore, now))
             } else {
-                entries[pendingStart.id]?.isListed = true
-                entries[pendingStart.id]?.isListedSinceClaim = true
+                entries[start.id]?.isListed = true
+                entries[start.id]?.isListedSinceClaim = true
             }
         }
     }

@@ -1,4 +1,4 @@
-// Builds claims, which ask the store for the right to start due runs, and handles their outcomes.
+// Builds claims, and handles their outcomes.
 
 internal import LockLease
 internal import Vocabulary
@@ -13,9 +13,7 @@ extension SchedulerMachine {
 
     /// The next claim, if one may be sent: a repeat of one with an unknown outcome, or a new one.
     ///
-    /// A claim advances each job's cursor, the time up to which its runs are started or skipped. A
-    /// lane is a tenant's separate queue to the store. A `JobSlot` is a job's row in the job table,
-    /// whereas a free slot is capacity for one more run.
+    /// A `JobSlot` is a job's row in the job table, whereas a free slot is capacity for one run.
     mutating func nextClaim(at now: Moment) -> [SchedulerAction] {
         guard pendingClaims.isTrusted(at: now.monotonic),
             pendingClaims.backoff.isOver(at: now.monotonic)
@@ -444,13 +442,11 @@ extension SchedulerMachine {
         case .won, .taken, .disabled:
             // The pending start is claimed, or waits for capacity or for its job to be resumed. The
             // store reports when that changes, whereas polling would never end.
-            let retry = now.wall + stagger * 4
-            return pendingStarts.finishClaim(id, retryAt: retry)
+            return pendingStarts.finishClaim(id, retryAt: now.wall + retryDelay)
         case .overQuota:
             if let entry = pendingStarts.entries[id] { makeReady(entry.pendingStart) }
             return
-        case nil:
-            rest = stagger * 4
+        case nil: rest = retryDelay
         case .stale, .gone:
             jobsToRefresh.append(item.job)
             rest = settings.holdBack

@@ -1,8 +1,7 @@
 // Finds due jobs and pending starts, and decides when it is this node's turn to claim.
 //
-// A node claims a run in the store before starting it. Eligible nodes try in order of rank, and one
-// without capacity announces a pass so that the next need not wait. A `JobSlot` is a row in the job
-// table, and a job's cursor is the time up to which its runs are decided: claimed or skipped.
+// Eligible nodes try in order of rank, and one without capacity announces a pass so that the next
+// need not wait. A `JobSlot` is a row in the job table.
 
 internal import Vocabulary
 
@@ -63,6 +62,9 @@ struct ReadyItem: Comparable, Sendable {
 }
 
 extension SchedulerMachine {
+    /// How far the wall clock may depart from the monotonic one before it counts as having jumped.
+    private static let jumpTolerance = Duration.seconds(1)
+
     // MARK: The clock
 
     /// Records the time without a valid store session as an outage, and adapts to clock jumps.
@@ -78,11 +80,11 @@ extension SchedulerMachine {
         if let last = lastMoment {
             let elapsed = last.monotonic.duration(to: now.monotonic)
             let expected = last.wall + elapsed
-            if now.wall + .seconds(1) < expected {
+            if now.wall + Self.jumpTolerance < expected {
                 shortenDelays(at: now)
                 (auditSlot, auditAt) = (0, now.monotonic)
             }
-            if now.wall > expected + .seconds(1) {
+            if now.wall > expected + Self.jumpTolerance {
                 planClock.recordJump(from: expected, now.monotonic)
             }
         }
@@ -302,7 +304,7 @@ extension SchedulerMachine {
             let rank = rank(slot, pendingStart: entry.pendingStart)
         else {
             // The job is not known here yet, or this node may not run it.
-            return pendingStarts.wait(id, .waiting, until: now.wall + stagger * 4)
+            return pendingStarts.wait(id, .waiting, until: now.wall + retryDelay)
         }
         if case .waiting = entry.step, rank > 0 {
             let turn = turn(of: slot, due: entry.at, rank: rank, at: now)
@@ -330,7 +332,7 @@ extension SchedulerMachine {
 
     // MARK: Announcements and wake-ups
 
-    /// Announces the shards (job groups) that this node leads and whose due runs are all decided.
+    /// Announces the shards that this node leads and whose due runs are all decided.
     mutating func settleActions(at now: Moment) -> [SchedulerAction] {
         // A due job that has not been examined yet is not settled.
         if let first = fires.first(jobs), first.at <= now.wall { return [] }
@@ -346,8 +348,7 @@ extension SchedulerMachine {
         var actions: [SchedulerAction] = []
         let passed = passedShards.takeUnannounced()
         if !passed.isEmpty { actions.append(.pass(passed)) }
-        if !newLastNodes.isEmpty { actions.append(.ran(newLastNodes)) }
-        newLastNodes = []
+        if !newLastNodes.isEmpty { actions.append(.ran(exchange(&newLastNodes, with: []))) }
         return actions
     }
 

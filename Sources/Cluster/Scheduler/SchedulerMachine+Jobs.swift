@@ -1,7 +1,6 @@
 // Adds, updates and removes jobs, each known by its slot (row in the job table), and tracks phases.
 //
-// A plan is a compiled schedule that jobs share. A job's cursor is the time up to which its runs
-// are claimed or skipped. Nodes take turns, in the order of their ranks, to claim a due run.
+// A plan is a compiled schedule that jobs share.
 
 internal import LockLease
 internal import Vocabulary
@@ -146,7 +145,7 @@ extension SchedulerMachine {
         guard hasChanged else { return }
         reviewLongWaits(at: now)
         auditSlot = 0
-        auditAt = now.monotonic + stagger * 4
+        auditAt = now.monotonic + retryDelay
     }
 
     // MARK: Phases
@@ -345,6 +344,9 @@ extension SchedulerMachine {
             newLastNodes.append(lastNode)
         }
     }
+
+    /// The time in which all nodes have had their turn, since those of rank 3 and later share one.
+    var retryDelay: Duration { stagger * 4 }
 
     /// Adjusts the delay between successive nodes' claims to the measured latency and clock skew.
     mutating func measureStagger() {

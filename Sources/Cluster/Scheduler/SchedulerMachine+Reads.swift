@@ -1,7 +1,4 @@
-// Reads jobs' cursors from the store: the time up to which each job's runs are claimed or skipped.
-//
-// A slot is a job's row in the job table. Nodes try to claim a due run in order of rank, and read
-// the cursor to learn whether another node has already done so.
+// Reads jobs' cursors from the store, to learn whether another node has claimed a due run.
 
 internal import Vocabulary
 
@@ -31,9 +28,7 @@ extension SchedulerMachine {
         }
         pendingReads.removeFirst(taken)
         readUnread(into: &uids, at: now)
-        return stride(from: 0, to: uids.count, by: settings.readBatch).map {
-            .readCursors(Array(uids[$0...].prefix(settings.readBatch)))
-        }
+        return uids.slices(ofAtMost: settings.readBatch).map { .readCursors(Array($0)) }
     }
 
     private mutating func beginRead(_ slot: JobSlot, at now: Moment) -> UID {

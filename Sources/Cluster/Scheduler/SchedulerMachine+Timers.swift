@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// This node's share of the work on one job's timers, which are one-off starts at given times.
+/// This node's share of the work on one job's timers.
 package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
     /// The buckets of the job's timers that this node tries to claim before other nodes.
@@ -42,7 +42,7 @@ extension SchedulerMachine {
 
     /// Counts timer runs against their workers' free slots, until those are next reported.
     package mutating func count(timerRuns runs: Int, of job: UID) {
-        guard let worker = jobs.slot(of: job).flatMap(worker) else { return }
+        guard let worker = workerRequirement(of: job) else { return }
         workerWaits.count(won: runs, of: worker)
     }
 }

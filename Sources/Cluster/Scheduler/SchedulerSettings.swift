@@ -1,8 +1,3 @@
-// The scheduler's settings and their constraints.
-//
-// A node starts a run only after winning it with a claim, a write to the shared store. The nodes
-// that may run a job are ranked, and try one after another.
-
 /// Settings of ``SchedulerMachine``; the defaults suit a cluster on one network.
 package struct SchedulerSettings: Equatable, Sendable {
     /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 2 s.
@@ -39,7 +34,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     package var batchLimit = 250
     /// The most claims in flight at once, excluding those of chains, shards and pools; at least 1.
     package let requestLimit = 2
-    /// The most jobs whose cursor (last decided time) is fetched in one store read; at least 1.
+    /// The most jobs whose cursor is fetched in one store read; at least 1.
     package var readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
     package var readLimit = 4_000
@@ -56,27 +51,24 @@ package struct SchedulerSettings: Equatable, Sendable {
 
     /// Returns a message for each violated constraint; empty if the settings are valid.
     package func errors() -> [String] {
-        let constraints: [(holds: Bool, message: String)] = [
-            (
-                stagger >= .milliseconds(10) && stagger <= staggerLimit,
-                "stagger \(stagger) is outside 10 ms to 2 s"
-            ),
-            (
-                (1...100_000).contains(catchUpRate),
-                "catchUpRate \(catchUpRate) is outside 1 to 100,000 a second"
-            ),
-            (
-                backoffLimit >= backoff,
-                "backoffLimit \(backoffLimit) is less than backoff \(backoff)"
-            ),
-            (firstBatch >= 1, "firstBatch \(firstBatch) is under 1"),
-            (
-                batchLimit >= firstBatch,
-                "batchLimit \(batchLimit) is less than firstBatch \(firstBatch)"
-            ),
-            (readBatch >= 1, "readBatch \(readBatch) is under 1"),
-            (readLimit >= readBatch, "readLimit \(readLimit) is less than readBatch \(readBatch)"),
-        ]
-        return constraints.filter { !$0.holds }.map(\.message)
+        var errors: [String] = []
+        if stagger < .milliseconds(10) || stagger > staggerLimit {
+            errors.append("stagger \(stagger) is outside 10 ms to 2 s")
+        }
+        if !(1...100_000).contains(catchUpRate) {
+            errors.append("catchUpRate \(catchUpRate) is outside 1 to 100,000 a second")
+        }
+        if backoffLimit < backoff {
+            errors.append("backoffLimit \(backoffLimit) is less than backoff \(backoff)")
+        }
+        if firstBatch < 1 { errors.append("firstBatch \(firstBatch) is under 1") }
+        if batchLimit < firstBatch {
+            errors.append("batchLimit \(batchLimit) is less than firstBatch \(firstBatch)")
+        }
+        if readBatch < 1 { errors.append("readBatch \(readBatch) is under 1") }
+        if readLimit < readBatch {
+            errors.append("readLimit \(readLimit) is less than readBatch \(readBatch)")
+        }
+        return errors
     }
 }

@@ -1,4 +1,4 @@
-// What the notifier, which sends the cluster's messages, needs from the member that it runs on.
+// What the notifier needs from the member that it runs on.
 
 package import CronEval
 package import Gossip
@@ -94,7 +94,7 @@ extension SendingHost {
     }
 }
 
-/// Caches the channels, templates and alert policies until the local job list (replica) changes.
+/// Caches the channels, templates and alert policies until the replica changes.
 package actor MessageRuleCache {
     private let replica: Replica
     private var rules = MessageRules()
@@ -108,9 +108,8 @@ package actor MessageRuleCache {
     package func current() async throws -> MessageRules {
         let now = await replica.position()
         guard now != position else { return rules }
-        let read = try await replica.messageRules(of: nil)
-        rules = read
+        rules = try await replica.messageRules(of: nil)
         position = now
-        return read
+        return rules
     }
 }

@@ -1,4 +1,4 @@
-// A node's decisions as the notifier (the one elected node that sends messages) or as a standby.
+// A node's decisions as the notifier or as a standby.
 
 package import Gossip
 package import LockLease
@@ -61,6 +61,8 @@ package struct NotifierMachine {
     private static let retryPause = Duration.milliseconds(500)
     /// The minimum interval between reads and between steps, however often the machine is woken.
     private static let minInterval = Duration.milliseconds(25)
+    /// How long after a store outage missed starts are still attributed to it.
+    private static let outageAftermath = Duration.seconds(60)
 
     /// When the next ``Event/woke(_:_:)`` is due.
     package private(set) var wakeAt: MonotonicInstant
@@ -188,7 +190,7 @@ package struct NotifierMachine {
             isStoreFailing ? storeError.map { Reasons.incidents.storeRefusesWrites(me, $0) } : nil
         let failure = health.failure(of: me) ?? lasting
         isStoreFailing = failure != nil
-        if failure != nil { storeOutageUntil = now.wall + .seconds(60) }
+        if failure != nil { storeOutageUntil = now.wall + Self.outageAftermath }
         guard failure != nil || alarm.isActive else { return }
         // Keep refreshing, or Alertmanager would consider every incident resolved.
         if failure != nil, election.isOnlyCandidate {
@@ -196,7 +198,7 @@ package struct NotifierMachine {
         }
         let reports = election.reportsOutages(isReadable: health.isReadable)
         let tenants = reports ? Array(rules.policies.keys) : []
-        actions += alarm.update(
+        let deliveries = alarm.update(
             failure,
             for: tenants,
             rules,
@@ -204,7 +206,7 @@ package struct NotifierMachine {
             at: now.wall,
             offset: offset
         )
-        .map { .send($0, rules, by: .alarm) }
+        actions += deliveries.map { .send($0, rules, by: .alarm) }
     }
 
     private mutating func finishRead() {
@@ -335,11 +337,11 @@ package struct NotifierMachine {
     }
 
     private mutating func readRound(at now: Moment) {
-        guard let readRound = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
+        guard let request = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
         isTickDue = false
         isSignalled = false
         nextRound = now.monotonic + Self.minInterval
-        startRead(.readRound(readRound))
+        startRead(.readRound(request))
     }
 
     private mutating func startRead(_ action: Action) {

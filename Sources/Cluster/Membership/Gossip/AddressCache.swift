@@ -1,5 +1,3 @@
-// Resolves peer addresses: numeric ones immediately, host names on a dedicated thread.
-
 internal import Gossip
 internal import Platform
 internal import Synchronization
@@ -7,8 +5,8 @@ internal import Vocabulary
 
 /// Resolves and caches the address strings given by peers and operators.
 ///
-/// A host name stands for all its addresses, which may change between lookups. One DNS name for the
-/// whole cluster can therefore replace a list of members.
+/// A host name is resolved on a dedicated thread, and stands for all its addresses, which may
+/// change between lookups. One DNS name for the whole cluster can so replace a list of members.
 final class AddressCache: Sendable {
     typealias LookUp = @Sendable (_ host: String, _ port: UInt16) async -> [SocketAddress]
 
@@ -97,8 +95,8 @@ final class AddressCache: Sendable {
         in state: inout State
     ) -> Task<[SocketAddress], Never>? {
         if let running = state.lookups[peer] { return running }
-        guard Self.isStale(state.resolutions[peer]),
-            let (host, port) = SocketAddress.split(peer.text)
+        let age = state.resolutions[peer]?.at.duration(to: SystemClock.monotonic)
+        guard age.isNil(orAtLeast: Self.lifetime), let (host, port) = SocketAddress.split(peer.text)
         else { return nil }
         let started = Task { record(await queryResolver(host, port), for: peer) }
         state.lookups[peer] = started
@@ -117,11 +115,6 @@ final class AddressCache: Sendable {
             state.resolutions[peer] = Resolution(addresses: addresses, at: SystemClock.monotonic)
             return addresses
         }
-    }
-
-    private static func isStale(_ resolution: Resolution?) -> Bool {
-        guard let resolution else { return true }
-        return resolution.at.duration(to: SystemClock.monotonic) >= lifetime
     }
 
     private func queryResolver(_ host: String, _ port: UInt16) async -> [SocketAddress] {

@@ -1,9 +1,3 @@
-// The sockets, threads and files around the gossip state machine.
-//
-// Gossip tells nodes and masters who is alive, and spreads changes to their local copies (replicas)
-// of the job list. A position identifies a commit to that list, and a batch holds its changes.
-// Packets travel by UDP, and streams are TCP connections for larger exchanges.
-
 package import Gossip
 package import JobList
 package import Platform
@@ -11,9 +5,10 @@ internal import Sealing
 internal import Synchronization
 package import Vocabulary
 
-/// One peer's gossip, on a thread of its own.
+/// The sockets and files around one peer's ``GossipMachine``, on a thread of its own.
 ///
-/// Stop it with ``leave()`` or ``stop()``; until then it keeps itself alive.
+/// Packets travel by UDP, and streams are TCP connections for larger exchanges. Stop the driver
+/// with ``leave()`` or ``stop()``; until then it keeps itself alive.
 package actor GossipDriver {
     /// Work that may have to wait, and must not block the event loop.
     enum BackgroundWork: Sendable {
@@ -36,7 +31,9 @@ package actor GossipDriver {
 
     /// Limits the number of streams that are open in one direction.
     final class StreamSlots: Sendable {
-        private let free = Mutex(64)
+        private static let limit = 64
+
+        private let free = Mutex(limit)
 
         func acquire() -> Bool {
             free.withLock { free in
@@ -442,20 +439,20 @@ package actor GossipDriver {
     /// Any other sender's packet is handled at once, after those in `received`, so that the reply
     /// can be limited to its size.
     private func accept(_ packet: OpenedPacket, after received: inout [ReceivedPacket]) {
-        let (key, source) = (packet.key, (address: packet.source, bytes: packet.size))
-        let filtered = PacketFilter.sanitized(packet.frames, from: source.address)
-        warn(ofUnreachable: filtered.unreachable, from: source.address)
+        let filtered = PacketFilter.sanitized(packet.frames, from: packet.source)
+        warn(ofUnreachable: filtered.unreachable, from: packet.source)
         if let name = filtered.frames.lazy.compactMap(\.sender).first?.name {
+            let key = packet.key
             senderKeys.withLock { keys in
                 if keys[name] != key, keys.count < RosterSnapshot.limit { keys[name] = key }
             }
         }
-        let peer = addressCache.peer(at: source.address)
-        if memberAddresses.contains(source.address) {
+        let peer = addressCache.peer(at: packet.source)
+        if memberAddresses.contains(packet.source) {
             return received.append(ReceivedPacket(filtered.frames, from: peer))
         }
         handlePackets(&received)
-        currentSource = source
+        currentSource = (packet.source, packet.size)
         defer { currentSource = nil }
         handle(.packet(filtered.frames, from: peer))
     }
@@ -499,11 +496,8 @@ package actor GossipDriver {
                 if currentSource?.address == address || isProven(.address(address)) {
                     outgoing.add(encrypted: cipher.encrypt(plain), to: address)
                 } else {
-                    postpone(
-                        .outgoing(plain, to: address),
-                        until: .address(address),
-                        isProvenAt: address
-                    )
+                    let packet = PostponedPacket.outgoing(plain, to: address)
+                    postpone(packet, until: .address(address), isProvenAt: address)
                 }
             }
         }
@@ -518,11 +512,8 @@ package actor GossipDriver {
             frames = PacketFilter.limitedReply(frames, fitting: budget)
             guard !frames.isEmpty else { return nil }
         }
-        let plain = PacketFilter.paddedIfPing(
-            PacketCodec.encode(frames),
-            of: frames,
-            upTo: budget - PacketCipher.overhead
-        )
+        let limit = budget - PacketCipher.overhead
+        let plain = PacketFilter.paddedIfPing(PacketCodec.encode(frames), of: frames, upTo: limit)
         if currentSource?.address == address {
             currentSource?.bytes -= PacketCipher.overhead + plain.count
         }

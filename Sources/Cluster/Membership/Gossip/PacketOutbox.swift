@@ -1,5 +1,3 @@
-// Outgoing packets; a packet for several peers is encoded and encrypted only once.
-
 internal import Gossip
 internal import Platform
 
@@ -37,7 +35,6 @@ struct PacketOutbox {
     /// Removes and returns the packets, for the caller to send.
     mutating func flush() -> [(packet: [UInt8], addresses: [SocketAddress])] {
         guard !packets.isEmpty else { return [] }
-        defer { self = Self() }
-        return packets
+        return exchange(&self, with: Self()).packets
     }
 }

@@ -1,15 +1,13 @@
-// Sends and serves stream requests between peers, on a dedicated thread.
-//
-// Peers exchange member lists, and read each other's copy (replica) of the job list: as batches of
-// changes, as a full snapshot in chunks, or as checksums to compare (an audit).
-
 internal import Gossip
 internal import JobList
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Serves and opens streams (encrypted TCP connections), so that slow peers never delay a ping.
+/// Serves and opens streams (encrypted TCP) on its own thread, so slow peers never delay a ping.
+///
+/// Peers exchange member lists, and read each other's replica: as batches of changes, as a full
+/// snapshot in chunks, or as checksums to compare (an audit).
 actor StreamService {
     static let timeout = Duration.seconds(5)
     /// The timeout of an audit request, for which the peer may have to read its whole replica.
@@ -18,6 +16,8 @@ actor StreamService {
     static let connectionTimeout = Duration.seconds(600)
     private static let requestLimit = 4 << 20
     private static let pageBytes = 1 << 20
+    /// The largest batch that a reply can hold beside its header.
+    private static let batchByteLimit = StreamCodec.messageLimit - 64
     private static let batchesPerReply = 1_000
     private static let batchesPerRead = 200
     private static let rowsPerChunk = 500
@@ -137,7 +137,7 @@ actor StreamService {
             if more.isEmpty { return .batches(batches) }
             for batch in more {
                 let bytes = StreamCodec.size(of: batch)
-                if batches.isEmpty, bytes > StreamCodec.messageLimit - 64 {
+                if batches.isEmpty, bytes > Self.batchByteLimit {
                     return .tooLarge(batch.position.revision)
                 }
                 size += bytes

@@ -1,10 +1,8 @@
-// Requests to notification providers.
-
 internal import Documents
 internal import Sealing
 internal import Vocabulary
 
-/// An HTTP request, or a mail.
+/// An HTTP request to a notification provider, or a mail.
 package struct ChannelRequest: Sendable {
     package var method = "POST"
     package var url: String
@@ -39,8 +37,7 @@ package struct ChannelRequest: Sendable {
 
     /// The request in human-readable form.
     package var text: String {
-        (["\(method) \(url)"] + headers.map { "\($0): \($1)" } + [
-            "", String(decoding: body, as: UTF8.self),
-        ]).joined(separator: "\n")
+        let head = ["\(method) \(url)"] + headers.map { "\($0): \($1)" }
+        return (head + ["", String(decoding: body, as: UTF8.self)]).joined(separator: "\n")
     }
 }

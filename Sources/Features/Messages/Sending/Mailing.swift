@@ -1,5 +1,3 @@
-// The messages that a task or a caller asks for.
-
 internal import Documents
 package import Vocabulary
 
@@ -99,9 +97,9 @@ package struct Mailing {
                     document,
                     at: now
                 )
-                (message.source, message.job, message.run) = (
-                    source, values["job"] ?? "", values["run"] ?? ""
-                )
+                message.source = source
+                message.job = values["job"] ?? ""
+                message.run = values["run"] ?? ""
                 message.isPrivate = task.isPrivate
                 messages.append(message)
             }

@@ -1,5 +1,3 @@
-// Finds past-due work, excluding intentional waits.
-
 internal import JobList
 internal import LockLease
 internal import Manifests
@@ -13,6 +11,8 @@ struct ObligationFinder {
     private static let tenantShare = 100
     /// How often in a row nodes may claim a run and give it back before it counts as stuck.
     private static let giveBackLimit = 5
+    /// How recent the last of those claims must be.
+    private static let giveBackWindow = Duration.seconds(30)
 
     private let host: any NotifierHost
     /// The work that the previous scan found overdue.
@@ -85,7 +85,7 @@ struct ObligationFinder {
             let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
             guard let last = ended.first,
                 last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
-                last.claimedAt.duration(to: now) < .seconds(30),
+                last.claimedAt.duration(to: now) < Self.giveBackWindow,
                 !ended.contains(where: \.hasBegun)
             else { return nil }
             let time = ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
@@ -136,15 +136,8 @@ struct ObligationFinder {
             }
             // Without an obstacle, the job may just be waiting for its upstream jobs.
             guard cause != nil || job.spec.flow.after.isEmpty else { continue }
-            found.append(
-                Obligation(
-                    .catchUp(window: window),
-                    of: name,
-                    uid: record.uid,
-                    job.spec,
-                    cause: cause
-                )
-            )
+            let work = Obligation.Work.catchUp(window: window)
+            found.append(Obligation(work, of: name, uid: record.uid, job.spec, cause: cause))
         }
         return found
     }
