@@ -4,24 +4,6 @@ internal import SQLite
 internal import Vocabulary
 
 extension Connection {
-    /// Returns the single integer that `sql` selects, or 0 if there is no row.
-    func integer(_ sql: String, _ values: [SQLValue] = []) throws -> Int64 {
-        try query(sql, values) { $0.integer(0) }.first ?? 0
-    }
-
-    /// Runs `work` between `BEGIN` and `COMMIT`, and rolls back if it throws.
-    func inTransaction(_ work: () throws -> Void) throws {
-        try run("BEGIN IMMEDIATE")
-        do {
-            try work()
-            try run("COMMIT")
-        } catch {
-            // SQLite has rolled back by itself after some errors, a full disk among them.
-            if isInTransaction { bestEffort { try run("ROLLBACK") } }
-            throw error
-        }
-    }
-
     /// Reads the metadata row: the current position, and how much history is retained.
     func meta() throws -> ReplicaMeta? {
         let sql = """

@@ -121,7 +121,7 @@ extension SQLiteLogSink {
             GROUP BY tenant ORDER BY sum(kept) DESC LIMIT 1
             """
         return try LogError.translating {
-            guard try tables.connection.number("SELECT sum(kept) FROM log") > bytes else {
+            guard try tables.connection.integer("SELECT sum(kept) FROM log") > bytes else {
                 return nil
             }
             return try tables.connection.query(sql, []) { row in

@@ -23,7 +23,7 @@ struct SQLiteLogInventory {
     /// job's next check, and forgets the jobs without logs, including their recorded tenants.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let (runs, age) = (Int64(max(0, policy.runsPerJob)), policy.age.storedAge)
-        let present = [try connection.number("PRAGMA data_version"), runs, age]
+        let present = [try connection.integer("PRAGMA data_version"), runs, age]
         if builtFor != present { try connection.execute(Self.rebuild) }
         builtFor = present
         let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(age)]
@@ -37,7 +37,7 @@ struct SQLiteLogInventory {
 
     /// Divides the size limit of `policy` among the jobs; call ``surplus(under:)`` first.
     func shares(under policy: LogRetention) throws(SQLiteError) -> LogShares {
-        let isOver = try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes
+        let isOver = try connection.integer("SELECT sum(kept) FROM job_logs") > policy.totalBytes
         let sql = """
             SELECT job, coalesce(tenant, ''), kept FROM job_logs LEFT JOIN log_tenant USING (job)
             WHERE ?

@@ -150,6 +150,6 @@ package actor SQLiteLogReader: LogReader {
     }
 
     private static func dataVersion(_ tables: SQLiteLogTables) throws(SQLiteError) -> Int64 {
-        try tables.connection.number("PRAGMA data_version")
+        try tables.connection.integer("PRAGMA data_version")
     }
 }

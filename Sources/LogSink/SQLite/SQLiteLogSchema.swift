@@ -75,7 +75,7 @@ enum SQLiteLogSchema {
     /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
     static func prepare(_ connection: Connection, holdsCopies: Bool = false) throws {
         try connection.execute(settings)
-        try connection.writing {
+        try connection.inTransaction {
             let found = try supportedVersion(of: connection)
             if found < 1 { try connection.execute(tables + migrationToV1) }
             if found < 2 { try connection.execute(migrationToV2) }
@@ -95,7 +95,7 @@ enum SQLiteLogSchema {
         _ connection: Connection
     ) throws(SQLiteError) -> Bool {
         let sql = "SELECT count(*) FROM pragma_table_info('log') WHERE name = ?"
-        return try connection.number(sql, [.text(name)]) > 0
+        return try connection.integer(sql, [.text(name)]) > 0
     }
 
     /// Whether the writer has created the tables that a reader needs.
@@ -105,7 +105,7 @@ enum SQLiteLogSchema {
     }
 
     private static func supportedVersion(of connection: Connection) throws(SQLiteError) -> Int64 {
-        let found = try connection.number("PRAGMA user_version")
+        let found = try connection.integer("PRAGMA user_version")
         if found <= version { return found }
         throw SQLiteError(
             code: SQLiteError.cannotOpen,

@@ -213,7 +213,7 @@ package actor SQLiteLogSink: LogSink {
             [.integer(now.unixMilliseconds)]
         ) { UID($0.text(0)) }
         let wanted = try await ages(expiring)
-        try tables.connection.writing {
+        try tables.connection.inTransaction {
             for (job, age) in wanted {
                 try tables.connection.run(
                     "UPDATE log SET keep_age = max(keep_age, ?) WHERE job = ?",
@@ -232,7 +232,7 @@ package actor SQLiteLogSink: LogSink {
             for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
                 let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
                 try LogError.translating {
-                    try tables.connection.writing { try tables.remove(step) }
+                    try tables.connection.inTransaction { try tables.remove(step) }
                     // Releases the disk space of the removed logs, a bounded amount at a time.
                     try tables.connection.execute("PRAGMA incremental_vacuum(4096)")
                 }
@@ -344,7 +344,7 @@ package actor SQLiteLogSink: LogSink {
     func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
         // Swift 6.2 refuses a closure that captures both `self` and `body`.
         let connection = tables.connection
-        return try LogError.translating { try connection.writing(body) }
+        return try LogError.translating { try connection.inTransaction(body) }
     }
 
     /// Writes `buffer`; returns `false` and writes nothing if another process has changed the log.

@@ -133,7 +133,7 @@ struct SQLiteLogTables {
         var page = row.page(from: offset, limit: limit)
         var next: Int64 = 0
         if page.start > 0 {
-            next = try connection.number(
+            next = try connection.integer(
                 "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
                 [.integer(row.number), .integer(page.start)]
             )
@@ -283,27 +283,6 @@ extension LogRow {
             isClosed: !row.isNull(6),
             hasFailed: row.integer(7) != 0
         )
-    }
-}
-
-extension Connection {
-    /// Returns the single integer that `sql` selects, or 0 if there is no row.
-    func number(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
-        try query(sql, values) { $0.integer(0) }.first ?? 0
-    }
-
-    /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
-    func writing<Result>(_ body: () throws -> Result) throws -> Result {
-        try run("BEGIN IMMEDIATE")
-        do {
-            let result = try body()
-            try run("COMMIT")
-            return result
-        } catch {
-            // A full disk may have rolled back already.
-            if isInTransaction { bestEffort { try execute("ROLLBACK") } }
-            throw error
-        }
     }
 }
 

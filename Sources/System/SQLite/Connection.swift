@@ -110,6 +110,25 @@ package final class Connection {
         return changeCount
     }
 
+    /// Returns the single integer that `sql` selects, or 0 if there is no row.
+    package func integer(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
+        try query(sql, values) { $0.integer(0) }.first ?? 0
+    }
+
+    /// Runs `work` in one write transaction, and rolls back if it throws.
+    package func inTransaction<Result>(_ work: () throws -> Result) throws -> Result {
+        try run("BEGIN IMMEDIATE")
+        do {
+            let result = try work()
+            try run("COMMIT")
+            return result
+        } catch {
+            // SQLite has rolled back by itself after some errors, a full disk among them.
+            if isInTransaction { unsafe sqlite3_exec(handle, "ROLLBACK", nil, nil, nil) }
+            throw error
+        }
+    }
+
     /// How many rows the last statement changed.
     package var changeCount: Int { unsafe Int(sqlite3_changes(handle)) }
 
