@@ -24,12 +24,10 @@ package struct Certificate: Equatable, Sendable {
         pem = try unsafe GnuTLS.text {
             unsafe gnutls_x509_crt_export2(handle.pointer, GNUTLS_X509_FMT_PEM, $0)
         }
-        notBefore = Instant(
-            unixSeconds: Int64(unsafe gnutls_x509_crt_get_activation_time(handle.pointer))
-        )
-        notAfter = Instant(
-            unixSeconds: Int64(unsafe gnutls_x509_crt_get_expiration_time(handle.pointer))
-        )
+        let start = unsafe gnutls_x509_crt_get_activation_time(handle.pointer)
+        let end = unsafe gnutls_x509_crt_get_expiration_time(handle.pointer)
+        notBefore = Instant(unixSeconds: Int64(start))
+        notAfter = Instant(unixSeconds: Int64(end))
     }
 
     /// Every certificate in `pem`, in order; at least one.
@@ -38,8 +36,7 @@ package struct Certificate: Equatable, Sendable {
         guard !parts.isEmpty else {
             throw CertificateError(description: "no PEM certificate: \(heading) is missing")
         }
-        return try parts.map { part throws(CertificateError) in try Certificate(pem: heading + part)
-        }
+        return try parts.map { part throws(CertificateError) in try Self(pem: heading + part) }
     }
 
     /// Whether the certificate is valid for `host`, a name or an address; RFC 6125.

@@ -16,11 +16,10 @@ package struct CertificateAuthority: Sendable {
 
     /// Creates the authority from whichever of `certificates` matches `key`.
     package init(among certificates: [Certificate], key: PrivateKey) throws(CertificateError) {
-        guard
-            let own = certificates.first(where: { certificate in
-                ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
-            })
-        else {
+        let own = certificates.first { certificate in
+            ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
+        }
+        guard let own else {
             throw CertificateError(
                 description: "the private key matches none of the CA certificates"
             )

@@ -18,7 +18,6 @@ package struct AddressRange: Sendable {
     }
 
     private static func bytes(_ text: String) -> [UInt8]? {
-        let mapped = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
-        return NumericAddress.bytes(text).map { Array($0.trimmingPrefix(mapped)) }
+        NumericAddress.bytes(text).map { Array($0.trimmingPrefix(NumericAddress.mappedPrefix)) }
     }
 }

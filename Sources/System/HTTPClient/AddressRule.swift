@@ -21,7 +21,7 @@ package struct AddressRule: Equatable, Sendable {
         package let description: String
     }
 
-    private let entries: [Entry]
+    private var entries: [Entry] = []
     /// The verb given for `proxy-dns`, if any.
     private var proxyDNS: Verb?
 
@@ -41,16 +41,13 @@ package struct AddressRule: Equatable, Sendable {
     ].compactMap { text in Network(text).map { Entry(verb: .deny, network: $0) } }
 
     /// Creates a rule with only the built-in deny entries.
-    package init() {
-        entries = []
-    }
+    package init() {}
 
     /// Parses comma-separated verbs and networks, such as `deny 10.0.0.0/8, allow 10.1.2.3`.
     ///
     /// A network without a verb uses the previous verb; `all` means every address. The word
     /// `proxy-dns` stands for whatever address a proxy finds for a name.
     package init(_ text: String) throws(ValidationError) {
-        var entries: [Entry] = []
         var verb: Verb?
         for part in text.split(whereSeparator: { $0 == "," || $0.isNewline }) {
             var words = part.split(whereSeparator: \.isWhitespace)
@@ -70,7 +67,6 @@ package struct AddressRule: Equatable, Sendable {
                 entries += try Self.networks(word).map { Entry(verb: verb, network: $0) }
             }
         }
-        self.entries = entries
     }
 
     private static func networks(_ word: Substring) throws(ValidationError) -> [Network] {
@@ -113,10 +109,9 @@ package struct AddressRule: Equatable, Sendable {
     /// - SeeAlso: RFC 4291 section 2.5.5, RFC 6052 section 2.1, RFC 8215, RFC 3056 section 2.
     private static func addressesToCheck(of address: [UInt8]) -> [[UInt8]] {
         guard address.count == 16 else { return [address] }
-        let mapped = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
         let compatible = [UInt8](repeating: 0, count: 12)
         let translated: [UInt8] = [0x00, 0x64, 0xFF, 0x9B] + [UInt8](repeating: 0, count: 8)
-        if address.starts(with: mapped) { return [Array(address[12...])] }
+        if address.starts(with: NumericAddress.mappedPrefix) { return [Array(address[12...])] }
         // 64:ff9b:1::/48 is for translators within a network, most of which take the last 32 bits.
         let local: [UInt8] = [0x00, 0x64, 0xFF, 0x9B, 0x00, 0x01]
         if address.starts(with: local) { return localTranslations(of: address) }

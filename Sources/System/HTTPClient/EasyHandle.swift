@@ -45,11 +45,8 @@ struct EasyHandle: ~Copyable {
         }
         // The empty string accepts every encoding that curl supports; `CURLOPT_ACCEPT_ENCODING(3)`.
         if call.decompressesBody { set(CURLOPT_ACCEPT_ENCODING, "") }
-        unsafe ccurl_set_list(
-            pointer,
-            call.mail == nil ? CURLOPT_HTTPHEADER : CURLOPT_MAIL_RCPT,
-            headers
-        )
+        let listOption = call.mail == nil ? CURLOPT_HTTPHEADER : CURLOPT_MAIL_RCPT
+        unsafe ccurl_set_list(pointer, listOption, headers)
         setIdentity(call.identity)
         setRoute(route)
         if let mail = call.mail { setMail(mail, text: call.body) } else { setMethod(call) }
@@ -136,11 +133,8 @@ struct EasyHandle: ~Copyable {
         } else {
             let hasBody = !call.body.isEmpty || ["POST", "PUT", "PATCH"].contains(call.method)
             if hasBody {
-                unsafe ccurl_set_size(
-                    pointer,
-                    CURLOPT_POSTFIELDSIZE_LARGE,
-                    curl_off_t(call.body.count)
-                )
+                let size = curl_off_t(call.body.count)
+                unsafe ccurl_set_size(pointer, CURLOPT_POSTFIELDSIZE_LARGE, size)
                 // curl copies the body, so the array need not outlive this call.
                 unsafe ccurl_set_bytes(pointer, CURLOPT_COPYPOSTFIELDS, call.body)
             }

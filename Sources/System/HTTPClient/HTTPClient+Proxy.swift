@@ -3,6 +3,8 @@
 internal import Synchronization
 
 extension HTTPClient {
+    private static let lookupsAtOnce = 16
+
     /// Checks that `proxy` accepts connections, without sending it a request.
     package func connect(to proxy: Proxy) async throws(HTTPClientError) {
         let call = HTTPCall(url: "http://\(proxy.address)", connectTimeout: .seconds(5))
@@ -14,9 +16,10 @@ extension HTTPClient {
     /// It looks up 16 at a time, and begins no further lookups after `limit`.
     package func unresolvable(among hosts: [String], within limit: Duration) async -> [String] {
         let deadline = ContinuousClock.now + limit
-        for first in stride(from: 0, to: hosts.count, by: 16) where .now < deadline {
+        for first in stride(from: 0, to: hosts.count, by: Self.lookupsAtOnce) where .now < deadline
+        {
             let unknown: [String] = await withTaskGroup(of: String?.self) { group in
-                for host in hosts[first...].prefix(16) {
+                for host in hosts[first...].prefix(Self.lookupsAtOnce) {
                     group.addTask {
                         await self.addresses(of: host, within: limit).isEmpty ? host : nil
                     }

@@ -4,6 +4,9 @@ internal import Glibc
 
 /// IPv4 and IPv6 addresses, as 4 or 16 bytes in network byte order.
 enum NumericAddress {
+    /// The bytes of `::ffff:0:0/96`, which precede an IPv4 address that is written as IPv6.
+    static let mappedPrefix = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
+
     /// Parses `text`, or returns `nil` unless it is exactly one address.
     static func bytes(_ text: String) -> [UInt8]? {
         for (family, count) in [(AF_INET, 4), (AF_INET6, 16)] {

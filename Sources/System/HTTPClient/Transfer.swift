@@ -270,19 +270,14 @@ final class Transfer {
     private func errorKind(of code: CURLcode) -> HTTPClientError.Kind {
         let reason = unsafe String(cString: curl_easy_strerror(code))
         if let proxyRefusal { return .cannotConnect(describeRefusal(proxyRefusal)) }
-        if wouldRepeat,
-            [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_ABORTED_BY_CALLBACK].contains(
-                code
-            )
-        {
+        let isUnreachable = code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT
+        if wouldRepeat, isUnreachable || code == CURLE_ABORTED_BY_CALLBACK {
             return .broken("no response arrived")
         }
         // A request for a tunnel also counts as sent.
         let hasSent = order.route.proxy == nil ? easy.hasSent : wasReady
         // curl sent the request on a reused connection, lost it, and could not reconnect.
-        if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
-            code
-        ),
+        if isUnreachable || code == CURLE_SSL_CONNECT_ERROR,
             hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
         {
             return .broken("no response arrived, and reconnecting failed: \(reason)")
@@ -301,9 +296,8 @@ final class Transfer {
         case CURLE_COULDNT_CONNECT: return HTTPClientError.Kind(connectError: easy.connectError)
         case CURLE_OPERATION_TIMEDOUT:
             let limit = order.call.timeout
-            if easy.isConnected && !isTunnelPending
-                || limit.map({ $0 < order.call.connectTimeout }) == true
-            {
+            let isLimitShorter = limit.map { $0 < order.call.connectTimeout } ?? false
+            if (easy.isConnected && !isTunnelPending) || isLimitShorter {
                 return .timedOut(after: limit ?? .zero)
             }
             return .connectTimedOut(after: order.call.connectTimeout)

@@ -4,6 +4,9 @@ internal import Glibc
 
 /// A bound and listening TCP socket, not yet handed to libmicrohttpd.
 struct Listener {
+    /// How many connections may wait to be accepted.
+    private static let backlog: Int32 = 1_024
+
     let descriptor: Int32
     let port: Int
 
@@ -24,7 +27,7 @@ struct Listener {
         let size = socklen_t(MemoryLayout<Int32>.size)
         unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, size)
         guard unsafe bind(descriptor, target.ai_addr, target.ai_addrlen) == 0,
-            listen(descriptor, 1_024) == 0,
+            listen(descriptor, Self.backlog) == 0,
             let bound = Self.port(of: descriptor)
         else {
             let failure = Self.failure(address, port)

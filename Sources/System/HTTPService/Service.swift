@@ -27,7 +27,7 @@ final class Service: Sendable {
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)?,
         handler: @escaping Handler,
-        onOversized: OversizedHandler? = nil
+        onOversized: OversizedHandler?
     ) {
         self.certificates = certificates
         self.settings = settings

@@ -9,6 +9,8 @@ internal import Vocabulary
 package enum CgroupHeadroom {
     private static let spareProcesses: Int64 = 4
     private static let spareBytes: Int64 = 16 << 20
+    /// With this many times the spare amounts left, no limit is near.
+    private static let ampleMargin: Int64 = 64
     /// Until when no limit can have been reached by the tasks that are started in the meantime.
     private static let ampleUntil = Mutex<MonotonicInstant?>(nil)
 
@@ -16,7 +18,7 @@ package enum CgroupHeadroom {
     package static func shortageBeforeStart() -> String? {
         let now = SystemClock.monotonic
         if let end = ampleUntil.withLock(\.self), now < end { return nil }
-        guard shortage(margin: 64) == nil else { return shortage() }
+        guard shortage(margin: ampleMargin) == nil else { return shortage() }
         ampleUntil.withLock { $0 = now + .milliseconds(100) }
         return nil
     }
@@ -29,21 +31,17 @@ package enum CgroupHeadroom {
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
             // Version 2 has one tree, which has no name.
             guard fields.count == 3, ["", "memory", "pids"].contains(fields[1]) else { continue }
-            let (tree, steps) = (
-                root + "/sys/fs/cgroup/\(fields[1])", fields[2].split(separator: "/")
-            )
+            let (controller, steps) = (fields[1], fields[2].split(separator: "/"))
+            let tree = root + "/sys/fs/cgroup/\(controller)"
+            let isVersion1 = !controller.isEmpty
             for depth in (0...steps.count).reversed() {
                 let folder = ([Substring(tree)] + steps.prefix(depth)).joined(separator: "/")
                 let name = "/" + steps.prefix(depth).joined(separator: "/")
-                if fields[1] != "memory", let limit = reachedProcessLimit(in: folder, margin) {
+                if controller != "memory", let limit = reachedProcessLimit(in: folder, margin) {
                     return "the cgroup \(name) has reached its limit of \(limit) processes"
                 }
-                if fields[1] != "pids",
-                    let limit = reachedMemoryLimit(
-                        in: folder,
-                        margin,
-                        isFirstVersion: !fields[1].isEmpty
-                    ),
+                if controller != "pids",
+                    let limit = reachedMemoryLimit(in: folder, margin, isFirstVersion: isVersion1),
                     number("SwapFree:", in: root + "/proc/meminfo") == 0
                 {
                     return

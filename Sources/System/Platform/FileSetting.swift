@@ -44,9 +44,6 @@ package final class FileSetting<Value: Sendable>: Sendable {
 extension FileSetting where Value == String {
     /// A setting of one line, such as a URL or a token.
     package convenience init(_ initial: String, path: String? = nil) {
-        self.init(initial, path: path) { bytes in
-            let line = try TextFileDecoder.oneLine(bytes)
-            return line.isEmpty ? nil : line
-        }
+        self.init(initial, path: path) { try TextFileDecoder.oneLine($0).nonEmpty }
     }
 }

@@ -122,6 +122,14 @@ package enum FileStore {
         try sync(folder.isEmpty ? "." : folder.joined(separator: "/") + "/")
     }
 
+    /// Renames `path` to `path` + `suffix`, replacing what has that name; `false` if missing.
+    @discardableResult
+    package static func setAside(_ path: String, suffix: String) throws(SystemError) -> Bool {
+        guard unsafe rename(path, path + suffix) != 0 else { return true }
+        guard errno == ENOENT else { throw .last(while: "rename \(path) to \(path)\(suffix)") }
+        return false
+    }
+
     /// What tells the file at `path` from one that takes its place; `nil` if there is none.
     package static func identity(of path: String) -> [UInt64]? {
         status(of: path).map { [UInt64($0.st_dev), UInt64($0.st_ino)] }

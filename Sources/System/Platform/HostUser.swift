@@ -22,10 +22,7 @@ extension HostUser {
     /// The user of this process, named by its numeric id if it has no name.
     package static var own: Self {
         let id = ownID
-        let found = ifSuccessful {
-            try unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) }
-        }
-        if let user = found { return user }
+        if let user = known(id) { return user }
         let group = getegid()
         return Self(
             name: "\(id)",
@@ -54,9 +51,7 @@ extension HostUser {
         guard let (id, group) = FileStore.status(of: path).map({ ($0.st_uid, $0.st_gid) }) else {
             return nil
         }
-        let found = ifAvailable {
-            try unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) }
-        }
+        let found = known(id)
         return Self(
             name: found?.name ?? "\(id)",
             userID: id,
@@ -83,6 +78,11 @@ extension HostUser {
     /// Creates a user from numeric ids alone, which is enough for file access.
     package init(userID: UInt32, groupID: UInt32) {
         self.init(name: "\(userID)", userID: userID, groupID: groupID)
+    }
+
+    /// The user with the number `id`; `nil` if the name service does not know it, or fails.
+    private static func known(_ id: UInt32) -> Self? {
+        ifSuccessful { try unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) } }
     }
 
     private typealias ResultPointer = UnsafeMutablePointer<UnsafeMutablePointer<passwd>?>

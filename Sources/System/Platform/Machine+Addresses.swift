@@ -23,14 +23,14 @@ extension Machine {
             found.append((unsafe String(cString: entry.ifa_name), address))
         }
         let main = defaultInterface
-        return (found.filter { $0.interface == main } + found.filter { $0.interface != main }).map(
-            \.address
-        )
+        let ordered = found.filter { $0.interface == main } + found.filter { $0.interface != main }
+        return ordered.map(\.address)
     }
 
     private static var defaultInterface: String? {
         let table = FileStore.kernelText("/proc/net/route")
         let routes = table.split(separator: "\n").map { $0.split(separator: "\t") }
+        // The eighth column is the mask, which is zero for the default route.
         return routes.first { $0.count > 7 && $0[7] == "00000000" }.map { String($0[0]) }
     }
 }

@@ -63,6 +63,7 @@ package enum ProcessTable {
         guard let close = text.lastIndex(of: UInt8(ascii: ")")) else { return nil }
         let fields = text[(close + 1)...].split(separator: UInt8(ascii: " "), maxSplits: 20)
         guard fields.count > 19, let state = fields[0].first else { return nil }
+        // The parent, the group, the session and the start time.
         let numbers = [1, 2, 3, 19].compactMap {
             UInt64(String(decoding: fields[$0], as: UTF8.self))
         }
@@ -87,7 +88,8 @@ package enum ProcessTable {
     /// The variable called `name` with which `processID` was started.
     package static func variable(_ name: String, of processID: Int32) -> String? {
         let start = Array("\(name)=".utf8)
-        let found = environment(of: processID).first { $0.starts(with: start) }
+        let environment = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) ?? []
+        let found = environment.split(separator: 0).first { $0.starts(with: start) }
         return found.map { String(decoding: $0.dropFirst(start.count), as: UTF8.self) }
     }
 
@@ -96,11 +98,6 @@ package enum ProcessTable {
 
     private static var processIDs: [Int32] {
         FileStore.unsortedNames(in: "/proc")?.compactMap { Int32($0) } ?? []
-    }
-
-    private static func environment(of processID: Int32) -> [ArraySlice<UInt8>] {
-        let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) ?? []
-        return bytes.split(separator: 0)
     }
 
     /// The first kilobyte of a file of `/proc`.

@@ -14,6 +14,9 @@ package final class Socket: Sendable {
         case failed(Int32)
     }
 
+    /// How many connections may wait to be accepted.
+    private static let backlog: Int32 = 128
+
     package let descriptor: Int32
 
     init(_ descriptor: Int32) {
@@ -38,7 +41,7 @@ package final class Socket: Sendable {
         let socket = try make(SOCK_STREAM, for: address)
         socket.set(SOL_SOCKET, SO_REUSEADDR, 1)
         try socket.bind(to: address)
-        try checked(listen(socket.descriptor, 128), to: "listen at \(address)")
+        try checked(listen(socket.descriptor, backlog), to: "listen at \(address)")
         return socket
     }
 

@@ -19,9 +19,9 @@ package final class StopSignals: Sendable {
     package init(withHangUp: Bool = false) {
         let counter = eventfd(0, Int32(EFD_CLOEXEC | EFD_NONBLOCK))
         precondition(counter >= 0, "eventfd failed: errno \(errno)")
-        for number in [SIGTERM, SIGINT]
-            + (withHangUp && clinux_is_ignored(SIGHUP) == 0 ? [SIGHUP] : [])
-        {
+        var numbers = [SIGTERM, SIGINT]
+        if withHangUp, clinux_is_ignored(SIGHUP) == 0 { numbers.append(SIGHUP) }
+        for number in numbers {
             let code = clinux_count_signal(number, counter)
             precondition(code == 0, "sigaction(\(number)) failed: errno \(errno)")
         }

@@ -63,7 +63,7 @@ package enum Terminal {
             mode.c_lflag |= tcflag_t(ECHO | ICANON)
             _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &mode)
             _ = unsafe Glibc.write(STDERR_FILENO, "\n", 1)
-            _exit(130)
+            _exit(128 + SIGINT)
         }
         defer {
             _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &original)
@@ -86,7 +86,7 @@ package enum Terminal {
 
     /// Makes an interrupt from the keyboard end the process with 130, as shells report it.
     package static func exitOnInterrupt() {
-        _ = signal(SIGINT) { _ in _exit(130) }
+        _ = signal(SIGINT) { _ in _exit(128 + SIGINT) }
     }
 
     /// Flushes what `print` has buffered, and exits without running libraries' exit handlers.

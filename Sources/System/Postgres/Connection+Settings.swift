@@ -51,9 +51,8 @@ extension Connection {
             settings["default_transaction_isolation"] = "'read committed'"
             settings["default_transaction_read_only"] = "'off'"
         }
-        let calls = settings.map { "set_config('\($0)', \($1), \(!isDirect))" }.sorted().joined(
-            separator: ", "
-        )
+        let calls = settings.map { "set_config('\($0)', \($1), \(!isDirect))" }
+            .sorted().joined(separator: ", ")
         guard !isDirect else {
             _ = try run([.once("SELECT \(calls)")], until: deadline)
             return
@@ -71,15 +70,11 @@ extension Connection {
     /// Whether the pooler tracks prepared statements, which shows in its renaming them.
     private func poolerTracksStatements(until deadline: Deadline) throws(PostgresError) -> Bool {
         let sql = "SELECT name FROM pg_prepared_statements WHERE statement=$1"
-        let names = try run([.once("BEGIN"), Step(sql, [.text(sql)])], until: deadline)[1].map {
-            $0.text(0)
-        }
+        let rows = try run([.once("BEGIN"), Step(sql, [.text(sql)])], until: deadline)[1]
         let own = prepared.removeValue(forKey: sql) ?? ""
-        let isUntracked = names.contains(own)
-        _ = try run(
-            (isUntracked ? [.once("DEALLOCATE \(own)")] : []) + [.rollback],
-            until: deadline
-        )
+        let isUntracked = rows.map { $0.text(0) }.contains(own)
+        let cleanup: [Step] = isUntracked ? [.once("DEALLOCATE \(own)"), .rollback] : [.rollback]
+        _ = try run(cleanup, until: deadline)
         return !isUntracked
     }
 

@@ -2,6 +2,7 @@
 
 internal import CPostgres
 internal import Glibc
+internal import Vocabulary
 
 /// One connection to one PostgreSQL server, closed when the object is destroyed.
 ///
@@ -91,9 +92,10 @@ package final class Connection {
         let state = try run([.once(query)], until: deadline)[0].first
         // Behind a pooler, another client may have left the session read-only.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
-        guard state?.flag(0) != false || wanted == .writable && isDirect && state?.flag(1) != false
-        else { return }
-        let what = state?.flag(0) == false ? "read-only" : "a read-only standby"
+        let isStandby = state?.flag(0) != false
+        let isReadOnly = isDirect && state?.flag(1) != false
+        guard isStandby || (wanted == .writable && isReadOnly) else { return }
+        let what = isStandby ? "a read-only standby" : "read-only"
         let message = "\(host) is \(what). Add the primary to the URL"
         throw PostgresError(kind: .lost, message: message, work: .connecting(host))
     }
@@ -188,10 +190,8 @@ package final class Connection {
         while true {
             let left = ContinuousClock.now.duration(to: deadline)
             guard left > .zero else { return false }
-            let (seconds, attoseconds) = left.components
-            let milliseconds = seconds * 1_000 + attoseconds / 1_000_000_000_000_000 + 1
             var entry = pollfd(fd: socket, events: events, revents: 0)
-            let count = unsafe poll(&entry, 1, Int32(clamping: milliseconds))
+            let count = unsafe poll(&entry, 1, Int32(clamping: left.milliseconds + 1))
             if count > 0 { return true }
             // If poll itself fails, the next read reports the error.
             if count < 0, errno != EINTR { return true }

@@ -2,6 +2,7 @@
 
 internal import CPostgres
 internal import Glibc
+internal import Vocabulary
 
 extension ServerAddress.Host {
     /// Returns a copy of the host for each of its addresses, or `nil` if there is nothing to look
@@ -13,8 +14,7 @@ extension ServerAddress.Host {
         guard address == nil, !isLookedUp, let name, !name.isEmpty, !name.hasPrefix("/") else {
             return nil
         }
-        let (seconds, attoseconds) = max(.zero, limit).components
-        let milliseconds = seconds * 1_000 + attoseconds / 1_000_000_000_000_000
+        let milliseconds = max(.zero, limit).milliseconds
         let found = unsafe cpostgres_addresses(name, Int32(clamping: milliseconds))
         defer { if unsafe found != nil { unsafe freeaddrinfo(found) } }
         var hosts: [Self] = []

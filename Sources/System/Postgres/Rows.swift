@@ -27,10 +27,7 @@ package final class Rows {
     package func map<Result, Failure>(
         _ row: (Row) throws(Failure) -> Result
     ) throws(Failure) -> [Result] {
-        var results: [Result] = []
-        results.reserveCapacity(count)
-        for index in 0..<count { results.append(try row(Row(rows: self, index: index))) }
-        return results
+        try (0..<count).map { index throws(Failure) in try row(Row(rows: self, index: index)) }
     }
 
     package var first: Row? { count > 0 ? Row(rows: self, index: 0) : nil }

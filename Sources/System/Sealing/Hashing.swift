@@ -34,7 +34,7 @@ package enum Hashing {
     /// Derives a separate key for each `purpose`, which reveals neither `key` nor other derived
     /// keys.
     package static func derive(_ key: SecretKey, purpose: String) -> SecretKey {
-        SecretKey(exactly: blake2b([UInt8](purpose.utf8), length: 32, key: key.bytes))
+        SecretKey(exactly: keyedHash([UInt8](purpose.utf8), with: key))
     }
 
     /// A 32-byte keyed hash, which cannot be computed without both `bytes` and `key`.

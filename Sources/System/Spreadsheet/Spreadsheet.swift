@@ -10,6 +10,9 @@ package enum Spreadsheet {
         package let description: String
     }
 
+    /// The width of every column, in characters.
+    private static let columnWidth = 20.0
+
     /// One sheet with `rows`, the first as its header.
     ///
     /// Every cell is text, so none is computed.
@@ -29,13 +32,8 @@ package enum Spreadsheet {
         let bold = unsafe workbook_add_format(book)
         unsafe format_set_bold(bold)
         unsafe worksheet_freeze_panes(sheet, 1, 0)
-        unsafe worksheet_set_column(
-            sheet,
-            0,
-            lxw_col_t(clamping: (rows.first?.count ?? 1) - 1),
-            20,
-            nil
-        )
+        let lastColumn = lxw_col_t(clamping: (rows.first?.count ?? 1) - 1)
+        unsafe worksheet_set_column(sheet, 0, lastColumn, columnWidth, nil)
         var code = LXW_NO_ERROR
         for (row, cells) in rows.enumerated() {
             for (column, text) in cells.enumerated() where code == LXW_NO_ERROR {
