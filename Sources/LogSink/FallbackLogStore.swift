@@ -45,8 +45,7 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
         do throws(LogError) {
             try await sink(of: run).open(run, job: job, keep: keep)
-        } catch {
-            guard case .tooManyConnections = error else { throw error }
+        } catch .tooManyConnections {
             try await local.open(run, job: job, keep: keep)
         }
     }
@@ -54,8 +53,7 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
     func add(_ logs: [WholeLog]) async throws(LogError) {
         do throws(LogError) {
             try await server.add(logs)
-        } catch {
-            guard case .tooManyConnections = error else { throw error }
+        } catch .tooManyConnections {
             try await local.add(logs)
         }
     }

@@ -100,6 +100,11 @@ package struct LogBatch: Equatable, Sendable {
         text.firstIndex(of: LogLine.newline, in: range).map { $0 + 1 } ?? range.upperBound
     }
 
+    /// Returns the index after the last newline in `range`, or the range's start if it has none.
+    func endOfLines(in range: Range<Int>) -> Int {
+        text.lastIndex(of: LogLine.newline, in: range).map { $0 + 1 } ?? range.lowerBound
+    }
+
     /// Extends `segments` by `size` bytes; call it before appending the text.
     ///
     /// Text after an open line starts a new segment, so that no line grows without limit.

@@ -8,10 +8,6 @@ package struct LogChunk: Equatable, Sendable {
     package let start: Int64
     private(set) var batch = LogBatch()
 
-    init(start: Int64) {
-        self.start = start
-    }
-
     /// Bytes of text, newlines included.
     var size: Int { batch.size }
     package var end: Int64 { start + Int64(size) }

@@ -1,6 +1,5 @@
 // One page of a log, put together from chunks.
 
-internal import Platform
 internal import Vocabulary
 
 /// Builds a page from chunks, added in order until the page is full.
@@ -28,25 +27,22 @@ package struct LogPageBuilder {
 
     /// Adds the requested lines of `chunk`; returns whether there is room for more.
     package mutating func add(_ chunk: LogChunk) -> Bool {
-        let text = chunk.batch.text
+        let batch = chunk.batch
+        let text = batch.text
         var position = 0
-        for segment in chunk.batch.segments {
+        for segment in batch.segments {
             let range = position..<position + segment.size
             position = range.upperBound
             guard chunk.start + Int64(position) > start else { continue }
             let before = range.prefix(Int(max(0, start - chunk.start - Int64(range.lowerBound))))
-            let first =
-                text.lastIndex(of: LogLine.newline, in: before).map { $0 + 1 } ?? range.lowerBound
+            let first = batch.endOfLines(in: before)
             // The first line is taken whatever its size.
-            let least = size == 0 ? chunk.batch.endOfLine(in: first..<position) - first : 0
+            let least = size == 0 ? batch.endOfLine(in: first..<position) - first : 0
             let offset = chunk.start + Int64(first)
             // A chunk may have grown since its row was read.
             let room = min(max(least, limit - size), Int(max(0, page.end - offset)))
             let last =
-                room >= position - first
-                ? position
-                : text.lastIndex(of: LogLine.newline, in: first..<first + room).map { $0 + 1 }
-                    ?? first
+                room >= position - first ? position : batch.endOfLines(in: first..<first + room)
             if last > first {
                 let (stream, at, lines) = (segment.stream, segment.at, Array(text[first..<last]))
                 page.segments.append(.init(offset: offset, stream: stream, at: at, text: lines))

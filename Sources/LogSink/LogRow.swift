@@ -30,10 +30,12 @@ struct LogRow: Equatable, Sendable {
         )
     }
 
-    /// Returns how many chunks to fetch at once for a page, which is usually much shorter than a
-    /// log.
+    private static let typicalChunkBytes = 8_192
+    private static let mostChunksAtOnce = 8
+
+    /// How many chunks to fetch at once for a page, which is usually much shorter than a log.
     static func chunkCount(for limit: Int) -> Int {
-        min(max(0, limit) / 8_192 + 1, 8)
+        min(max(0, limit) / typicalChunkBytes + 1, mostChunksAtOnce)
     }
 }
 

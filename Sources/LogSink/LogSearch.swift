@@ -20,9 +20,11 @@ package struct LogNeedle: Equatable, Sendable {
     package init(_ bytes: [UInt8], _ caseMode: CaseMode = .exact) {
         self.bytes = caseMode == .anyCase ? bytes.map(Self.lower) : bytes
         self.caseMode = caseMode
-        let first = self.bytes.first
-        let upper = first.map { (0x61...0x7A).contains($0) ? $0 - 0x20 : $0 }
-        firstBytes = caseMode == .anyCase && first != upper ? [first, upper].compactMap { $0 } : []
+        if caseMode == .anyCase, let first = self.bytes.first, (0x61...0x7A).contains(first) {
+            firstBytes = [first, first - 0x20]
+        } else {
+            firstBytes = []
+        }
     }
 
     /// Whether `text` contains the search string.

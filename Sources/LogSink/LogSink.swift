@@ -217,6 +217,11 @@ package enum LogError: Error, Equatable, Sendable {
     case gap(RunID, from: Int64, to: Int64)
     /// The `log:` setting names no log store; the message says what to write instead.
     case misconfigured(String)
+
+    /// The error of a writer that gives up because a second one keeps changing the log.
+    static func contended(_ run: RunID) -> Self {
+        .unavailable("another process keeps writing the log of run \(run)")
+    }
 }
 
 extension LogError: CustomStringConvertible {

@@ -12,9 +12,7 @@ package enum LogStoreURL: Equatable, Sendable {
     /// `postgres://user@host/database?schema=rota_logs`, as it was written.
     case postgres(String)
 
-    private static let advice = """
-        Write sqlite:///absolute/path or postgres://user@host/database
-        """
+    private static let advice = "Write sqlite:///absolute/path or postgres://user@host/database"
 
     /// Returns the default log store: a file in the node's data folder.
     package static func local(in dataFolder: String) -> Self {
@@ -40,8 +38,7 @@ package enum LogStoreURL: Equatable, Sendable {
                 throw .misconfigured(
                     """
                     log: "\(text.withoutCredentials)" does not contain an absolute file path. \
-                    Use a URL such as \
-                    sqlite:///var/lib/rota/logs.db
+                    Use a URL such as sqlite:///var/lib/rota/logs.db
                     """
                 )
             }

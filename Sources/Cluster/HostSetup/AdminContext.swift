@@ -70,10 +70,8 @@ enum AdminContext {
         selecting: Bool
     ) throws {
         let path = folders.contextFile
-        guard
-            var file = FileStore.exists(path)
-                ? ContextFile(try FileStore.read(path)) : ContextFile()
-        else {
+        let found = FileStore.exists(path) ? ContextFile(try FileStore.read(path)) : ContextFile()
+        guard var file = found else {
             throw MemberError("\(path) is not a valid context file. Move or delete it")
         }
         let former = file.current

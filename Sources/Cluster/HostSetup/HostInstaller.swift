@@ -40,8 +40,6 @@ struct HostInstaller {
             .flag("no-start", "Write the files, but do not start the members"),
         ]
 
-    private static let installedFolder = ServiceProcess.installedFolder
-
     var plan = HostPlan()
     /// What is already on the host; `nil` if it is not set up.
     let installed: InstalledHost?
@@ -83,11 +81,12 @@ struct HostInstaller {
         }
         let isSystem =
             plan.layout.settingsFolder == HostLayout.system.settingsFolder && HostUser.ownID == 0
-        mayStart = isSystem && ServiceManager.isPresent && !invocation.flag("no-start")
+        let usesSystemd = isSystem && ServiceManager.isPresent
+        mayStart = usesSystemd && !invocation.flag("no-start")
         // A release that already runs from `installedFolder` needs no installer.
-        let folder = isSystem && ServiceManager.isPresent ? OwnProgram.folder : nil
+        let folder = usesSystemd ? OwnProgram.folder : nil
         installer = folder.flatMap {
-            $0 == FileStore.realPath(Self.installedFolder) ? nil : $0 + "/install"
+            $0 == FileStore.realPath(ServiceProcess.installedFolder) ? nil : $0 + "/install"
         }
         if isSystem, let service = try HostUser.named(HostLayout.serviceUser) {
             user = service
@@ -128,7 +127,7 @@ struct HostInstaller {
     /// Runs the installer of an unpacked release, which creates the service's user.
     mutating func runInstaller() throws {
         // Repeating the command of an old release must not undo an upgrade.
-        if let installer, installed == nil || !FileStore.exists(Self.installedFolder) {
+        if let installer, installed == nil || !FileStore.exists(ServiceProcess.installedFolder) {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
                 let service = try HostUser.named(HostLayout.serviceUser)
             else {
@@ -190,9 +189,8 @@ struct HostInstaller {
 
     /// The files besides the keys without which the host's members do not start.
     private var requiredFiles: [String] {
-        programs.map(plan.layout.settingsFile(of:)) + [
-            plan.layout.storeFile, plan.layout.authorityFile,
-        ]
+        let layout = plan.layout
+        return programs.map(layout.settingsFile(of:)) + [layout.storeFile, layout.authorityFile]
     }
 
     /// The lines that the plan adds to existing settings files, each after the path of its file.
@@ -210,9 +208,8 @@ struct HostInstaller {
     func reportKeptSettings() throws {
         guard let layout = installed?.layout else { return }
         let tags = try NodeTags.parse(layout.values(of: "tag", for: .node))
-        var kept = NodeTags.arguments(for: tags.filter { plan.tags[$0.key] == nil }).map {
-            "tag = \($0)"
-        }
+        let otherTags = tags.filter { plan.tags[$0.key] == nil }
+        var kept = NodeTags.arguments(for: otherTags).map { "tag = \($0)" }
         if !plan.isEphemeral, try layout.values(of: "ephemeral", for: .node) == ["yes"] {
             kept.append("ephemeral = yes")
         }
@@ -286,9 +283,8 @@ struct HostInstaller {
         for program in programs {
             guard mayStart else {
                 let path = plan.layout.settingsFile(of: program).shellQuoted
-                print(
-                    "Start: \(program.name)\(program == .master ? " serve" : "") --config \(path)"
-                )
+                let command = program == .master ? "\(program.name) serve" : program.name
+                print("Start: \(command) --config \(path)")
                 continue
             }
             func succeeds(_ line: String) throws -> Bool {

@@ -65,9 +65,9 @@ package struct HostPlan: Sendable {
         guard program == .node else { return changed }
         // The last line for a key wins.
         let present = try NodeTags.parse(file.values(of: "tag"))
-        return NodeTags.arguments(for: tags.filter { present[$0.key] != $0.value }).reduce(changed)
-        {
-            $0 + ($0.last?.isNewline == true ? "" : "\n") + "tag = \($1)\n"
+        let added = NodeTags.arguments(for: tags.filter { present[$0.key] != $0.value })
+        return added.reduce(changed) { text, tag in
+            text + (text.last?.isNewline == true ? "" : "\n") + "tag = \(tag)\n"
         }
     }
 

@@ -35,9 +35,8 @@ package struct HostRuleText {
     /// Replaces the file atomically, with its owner and mode.
     package func write() throws {
         let target = FileStore.realPath(path) ?? path
-        let (owner, mode) = (
-            HostUser.owner(of: target) ?? .own, FileStore.mode(of: target) ?? 0o644
-        )
+        let owner = HostUser.owner(of: target) ?? .own
+        let mode = FileStore.mode(of: target) ?? 0o644
         try FileStore.replace(target, with: Array(text.utf8), mode: mode)
         try FileStore.setOwner(target, to: owner.userID, group: owner.groupID, mode: mode)
     }

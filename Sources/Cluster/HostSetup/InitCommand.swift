@@ -123,8 +123,8 @@ package enum InitCommand {
             Store:\u{20}
             """
         Terminal.write(Array(question.utf8), to: .errors)
-        let answer = String(try TextFileDecoder.read(try Terminal.read(limit: 4_096)).trimmed)
-        return answer.isEmpty ? nil : answer
+        let answer = try TextFileDecoder.read(try Terminal.read(limit: Terminal.lineBytes))
+        return String(answer.trimmed).nonEmpty
     }
 
     /// Rejects a store in use: a second key would split the cluster into two isolated halves.

@@ -75,11 +75,8 @@ extension HostLayout {
     func values(of name: String, for program: MemberProgram) throws -> [String] {
         let path = settingsFile(of: program)
         guard FileStore.exists(path) else { return [] }
-        return try SettingsFile(
-            try MemberProgram.text(at: path),
-            path: path,
-            options: program.settings
-        ).values(of: name)
+        let text = try MemberProgram.text(at: path)
+        return try SettingsFile(text, path: path, options: program.settings).values(of: name)
     }
 }
 

@@ -38,9 +38,7 @@ package enum JoinCommand {
             examples: [
                 Example(
                     "\(program.name) join -",
-                    """
-                    As root, read the invitation from standard input, so other users cannot see it
-                    """
+                    "As root, read the invitation from standard input, so other users cannot see it"
                 )
             ]
         )
@@ -57,7 +55,7 @@ package enum JoinCommand {
         let argument = invocation.argument("INVITATION") ?? ""
         let invitation = try Invitation(
             argument == "-"
-                ? try TextFileDecoder.oneLine(try Terminal.read(limit: 4_096)) : argument
+                ? try TextFileDecoder.oneLine(Terminal.read(limit: Terminal.lineBytes)) : argument
         )
         guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
             throw MemberError(
@@ -118,8 +116,8 @@ package enum JoinCommand {
         let isRemoved = await ifSuccessful {
             _ = try invitation.authority(in: try FileStore.read(installed.layout.authorityFile))
             try host.requireSame(as: installed, for: program)
-            let request = try installed.removalQuery().with(["store": .string(installed.storeURL())]
-            )
+            let query = try installed.removalQuery()
+            let request = try query.with(["store": .string(installed.storeURL())])
             return try await step.run(request, as: host.user, of: program)["removed"] == true
         }
         return isRemoved == false

@@ -94,12 +94,9 @@ package enum LocalDoctor {
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = MemberAddress.local(of: settings, boundPort: Int(port))
         var results = [CheckResult.ok(.settings, "the settings are valid")]
-        results += try StoreSetting(settings.storeURL).ignoredOptions.map {
-            .warn(
-                .settings,
-                $0,
-                fix: "edit the store's URL, then systemctl restart \(program.name)"
-            )
+        results += try StoreSetting(settings.storeURL).ignoredOptions.map { problem in
+            let fix = "edit the store's URL, then systemctl restart \(program.name)"
+            return .warn(.settings, problem, fix: fix)
         }
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen

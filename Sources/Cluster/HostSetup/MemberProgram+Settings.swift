@@ -126,9 +126,8 @@ extension MemberProgram {
     package func settingsPath(for invocation: Invocation) -> String? {
         if let path = invocation.text("config") { return path }
         guard !["store", "store-file", "data"].contains(where: invocation.flag) else { return nil }
-        return [HostLayout.ofCaller, .system].map { $0.settingsFile(of: self) }.first(
-            where: FileStore.exists
-        )
+        let paths = [HostLayout.ofCaller, .system].map { $0.settingsFile(of: self) }
+        return paths.first(where: FileStore.exists)
     }
 
     /// Calls `work` with `invocation`, completed by the file's settings for `options`.

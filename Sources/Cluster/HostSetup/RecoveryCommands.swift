@@ -149,11 +149,9 @@ package enum RecoveryCommands {
         makeAdmin: @escaping InitCommand.MakeAdmin
     ) async throws -> Int32 {
         let path = invocation.argument("FILE") ?? ""
-        guard
-            let file = RecoveryFile(
-                try FileStore.read(path == "-" ? "/dev/stdin" : path, limit: RecoveryFile.byteLimit)
-            )
-        else {
+        let source = path == "-" ? "/dev/stdin" : path
+        let bytes = try FileStore.read(source, limit: RecoveryFile.byteLimit)
+        guard let file = RecoveryFile(bytes) else {
             throw MemberError(
                 "\(path) is damaged, or not a recovery file. Use the original recovery-….key"
             )
@@ -164,12 +162,13 @@ package enum RecoveryCommands {
                     + "with a node's store and key file instead: rota-master serve --help"
             )
         }
+        let holds = invocation.flag(holdOption.name)
         var host = try HostInstaller(invocation, for: .master)
         try host.chooseAddress()
         try host.installed?.requireCluster(of: KeyRing(text: file.keys))
         if let installed = host.installed, installed.runs(.master) {
             try host.requireSame(as: installed, for: .master)
-            guard !invocation.flag(holdOption.name) else {
+            guard !holds else {
                 throw MemberError(
                     "this host is already set up. To hold its cluster: rota cluster hold"
                 )
@@ -177,27 +176,24 @@ package enum RecoveryCommands {
             try host.reportUnchanged()
             return 0
         }
-        if let trusted = try host.installed.map({
-            try MemberProgram.text(at: $0.layout.authorityFile)
-        }),
-            !trusted.contains(authority.certificate.trimmed)
-        {
+        let trusted = try host.installed.map { try MemberProgram.text(at: $0.layout.authorityFile) }
+        if let trusted, !trusted.contains(authority.certificate.trimmed) {
             throw MemberError(
                 "\(path) is older than the cluster's certificate authority. Recover on a new "
                     + "host, and then replace the authority: rota-master authority generate --help"
             )
         }
         let given = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
-        let holds = invocation.flag(holdOption.name)
         host.plan.keepsLogsInStore = file.keepsLogsInStore
         try host.runInstaller()
-        var request: Value = ["master": .string(host.plan.masterURL), "hold": .bool(holds)]
         // The URL of a copy usually names the same files as the original's, which this host lacks.
-        let offered = file.storeFiles.merging(try host.givenStore.map(StoreFiles.contents) ?? [:]) {
-            $1
-        }
+        let ownFiles = try host.givenStore.map(StoreFiles.contents) ?? [:]
+        let offered = file.storeFiles.merging(ownFiles) { $1 }
         let bare = modified(file) { $0.storeFiles = [:] }
-        request = request.with(["file": .string(String(decoding: bare.bytes, as: UTF8.self))])
+        let request: Value = [
+            "master": .string(host.plan.masterURL), "hold": .bool(holds),
+            "file": .string(String(decoding: bare.bytes, as: UTF8.self)),
+        ]
         let (url, found) = try await host.run(
             step(makeAdmin),
             request,
@@ -281,13 +277,8 @@ package enum RecoveryCommands {
         in store: any LeaseStore
     ) async throws -> KeyRing {
         let saved = try KeyRing(text: file.keys)
-        if let ring = try await RecoveryRecord.currentRing(
-            after: saved,
-            in: store,
-            by: file.identity
-        ) {
-            return ring
-        }
+        let ring = try await RecoveryRecord.currentRing(after: saved, in: store, by: file.identity)
+        if let ring { return ring }
         throw MemberError(
             "a master older than 0.4.0 changed the keys, and did not encrypt them for this file. "
                 + "Start a master with the file `keys` of a node: rota-master serve --help"

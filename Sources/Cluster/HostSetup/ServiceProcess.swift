@@ -28,7 +28,9 @@ struct ServiceProcess {
             environment: try environment(),
             input: input
         )
-        (command.identity, command.umask, command.diesWithParentThread) = (user, 0o077, true)
+        command.identity = user
+        command.umask = 0o077
+        command.diesWithParentThread = true
         let loop = EventLoop(name: "service-process")
         defer { loop.stop() }
         let (events, queue) = AsyncThrowingStream.makeStream(of: ChildEvent.self)
@@ -68,9 +70,9 @@ struct ServiceProcess {
     /// The variables of the unit; without systemd, whatever starts the members passes on its own.
     private func environment() throws -> [String: String] {
         var variables = ServiceManager.isPresent ? try unitVariables() : ProcessVariables.all
-        (variables["HOME"], variables["USER"], variables["LOGNAME"]) = (
-            user.home, user.name, user.name
-        )
+        variables["HOME"] = user.home
+        variables["USER"] = user.name
+        variables["LOGNAME"] = user.name
         // The audit log names the person who typed the command.
         variables["SUDO_USER"] = ProcessVariables.value(of: "SUDO_USER") ?? HostUser.own.name
         return variables

@@ -7,7 +7,7 @@ enum BatchCodec {
     private static let format: UInt8 = 1
 
     static func bytes(_ records: [ObjectRecord]) -> [UInt8] {
-        var writer = ByteWriter(capacity: records.reduce(16) { $0 + $1.body.count + 160 })
+        var writer = ByteWriter(capacity: 16 + records.estimatedBytes)
         writer.put(byte: format)
         writer.put(each: records) { writer, record in
             writer.put(record.key)
@@ -56,6 +56,11 @@ enum BatchCodec {
             author: reader.text("an author")
         )
     }
+}
+
+extension [ObjectRecord] {
+    /// The size of the bodies, plus a typical 160 bytes for the other fields of each record.
+    var estimatedBytes: Int { reduce(0) { $0 + $1.body.count + 160 } }
 }
 
 extension Digest {

@@ -175,8 +175,7 @@ package final class FeedCursor: Sendable {
         // Skip unwatched kinds, so a key or calendar watcher reads at most one job page per tenant.
         let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
         try advance(to: .listing(base: base, after: reached))
-        let items = items(of: records.filter { $0.revision <= base && !$0.isDeleted })
-        return items.isEmpty ? nil : items
+        return items(of: records.filter { $0.revision <= base && !$0.isDeleted }).nonEmpty
     }
 
     /// Returns a page of the changes made during the listing, or a bookmark once at `goal`.
@@ -190,8 +189,7 @@ package final class FeedCursor: Sendable {
         }
         let page = try await page(after: revision)
         try advance(to: .catchingUp(at: page?.reached ?? goal, goal: goal))
-        let items = items(of: page?.records ?? [])
-        return items.isEmpty ? nil : items
+        return items(of: page?.records ?? []).nonEmpty
     }
 
     /// Returns the changes after `revision`, or a bookmark if there are none by `deadline`.

@@ -1,5 +1,6 @@
 // An in-memory cache of the replica's newest changes, so up-to-date readers avoid the disk.
 
+internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
@@ -23,6 +24,8 @@ final class RecentChanges: Sendable {
     /// The cache's limits, in approximate bytes and in batches.
     static let byteLimit = 256 << 10
     static let countLimit = 512
+    /// The estimated bytes of a batch besides its records.
+    private static let batchOverhead = 256
 
     private let state: Mutex<State>
 
@@ -55,7 +58,7 @@ final class RecentChanges: Sendable {
         guard let last = batches.last else { return }
         state.withLock { state in
             for batch in batches {
-                let size = Self.size(of: batch)
+                let size = Self.batchOverhead + batch.records.estimatedBytes
                 state.batches.append(batch)
                 state.sizes.append(size)
                 state.bytes += size
@@ -101,11 +104,6 @@ final class RecentChanges: Sendable {
             return Array(state.batches[first..<end])
         }
     }
-
-    /// The estimated size of `batch` in bytes, as counted against a page's limit.
-    private static func size(of batch: ChangeBatch) -> Int {
-        batch.records.reduce(256) { $0 + $1.body.count + 160 }
-    }
 }
 
 extension RecentChanges.State {
@@ -119,16 +117,10 @@ extension RecentChanges.State {
     /// Returns the index of the batch after `revision`, or `nil` if that revision is not cached.
     fileprivate func index(after revision: Revision) -> Int? {
         if revision == start.revision { return 0 }
-        var (low, high) = (0, batches.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if batches[middle].position.revision < revision {
-                low = middle + 1
-            } else {
-                high = middle
-            }
+        let index = batches.partitioningIndex { $0.position.revision >= revision }
+        guard index < batches.count, batches[index].position.revision == revision else {
+            return nil
         }
-        guard low < batches.count, batches[low].position.revision == revision else { return nil }
-        return low + 1
+        return index + 1
     }
 }

@@ -92,16 +92,13 @@ extension Replica {
                 }
                 let outline = row.optionalInteger(4)
                 if let outline, !known.contains(outline) { missing.insert(outline) }
+                let uid = UIDBits(
+                    high: UInt64(bitPattern: row.integer(1)),
+                    low: UInt64(bitPattern: row.integer(2))
+                )
+                let createdAt = Instant(unixMilliseconds: row.integer(7))
                 page.entries.append(
-                    ListEntry(
-                        uid: UIDBits(
-                            high: UInt64(bitPattern: row.integer(1)),
-                            low: UInt64(bitPattern: row.integer(2))
-                        ),
-                        outline: outline,
-                        revision: revision,
-                        createdAt: Instant(unixMilliseconds: row.integer(7))
-                    )
+                    ListEntry(uid: uid, outline: outline, revision: revision, createdAt: createdAt)
                 )
             }
             if count < limit { page.next = nil }

@@ -16,12 +16,12 @@ extension Replica {
     /// Looks up the names of `jobs` in one transaction, without reading their bodies.
     private nonisolated func names(of jobs: Set<UID>) async throws -> [UID: ObjectKey] {
         try await reading { connection in
+            let sql = "SELECT tenant, name FROM object WHERE uid=?"
             var names: [UID: ObjectKey] = [:]
             for job in jobs {
-                names[job] = try connection.query(
-                    "SELECT tenant, name FROM object WHERE uid=?",
-                    [.text(job.text)]
-                ) { ObjectKey(tenant: $0.text(0), kind: .job, name: $0.text(1)) }.first
+                names[job] = try connection.query(sql, [.text(job.text)]) {
+                    ObjectKey(tenant: $0.text(0), kind: .job, name: $0.text(1))
+                }.first
             }
             return names
         }

@@ -267,11 +267,14 @@ extension Connection {
 }
 
 extension [Int64] {
+    /// The estimated bytes of a row besides its body or its records.
+    private static let rowOverhead: Int64 = 256
+
     /// How many leading sizes fit into `bytes`; the first always does.
     fileprivate func prefixCount(within bytes: Int) -> Int {
         var sum: Int64 = 0
         for (index, size) in enumerated() {
-            sum += size + 256
+            sum += size + Self.rowOverhead
             if index > 0, sum > bytes { return index }
         }
         return count

@@ -313,14 +313,12 @@ extension ReplicaFile {
                     meta.advance(over: [batch], bytes: bytes)
                     if !waits { for record in batch.records { meta.live += try put(record) } }
                     applied.append(batch)
-                    continue
-                case .known: continue
-                case .gap:
-                    result = .stopped(.gap(have: meta.position, next: batch.previous))
+                case .known: break
+                case .gap: result = .stopped(.gap(have: meta.position, next: batch.previous))
                 case .diverged: result = .stopped(.diverged(have: meta.position))
                 case .refused(let why): result = .refused(revision, why)
                 }
-                break
+                guard case .all = result else { return }
             }
         }
         if waits {

@@ -79,15 +79,13 @@ actor ReplicaBuilder: ListInstallation {
                 live += 1
                 sums[row.bucket].add(row.digest)
                 guard let uid = row.job else { continue }
-                var entry = EntryRow(
+                let entry = EntryRow(
                     number: number,
                     uid: uid,
+                    outline: try row.outline.map { try outlines.acquire($0, in: connection) },
                     revision: row.fields.revision,
                     created: row.fields.created
                 )
-                if let outline = row.outline {
-                    entry.outline = try outlines.acquire(outline, in: connection)
-                }
                 entries.append(entry)
             }
             // An empty table numbers its rows from 1.

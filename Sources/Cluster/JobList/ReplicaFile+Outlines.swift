@@ -43,7 +43,7 @@ struct EntryRow {
     let number: Int64
     let uid: UID
     /// `nil` for a job that this release cannot read.
-    var outline: Int64?
+    let outline: Int64?
     let revision: Revision
     let created: Int64
 

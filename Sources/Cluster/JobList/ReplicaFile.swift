@@ -224,7 +224,7 @@ struct WaitingChanges {
         var (count, bytes) = (count, bytes)
         for batch in batches {
             count += batch.records.count
-            bytes += Self.bytes(of: batch)
+            bytes += batch.records.estimatedBytes
             guard count <= Self.recordLimit, bytes <= Self.byteLimit else { return false }
         }
         return true
@@ -233,11 +233,7 @@ struct WaitingChanges {
     mutating func add(_ batch: ChangeBatch) {
         for record in batch.records { records[record.key] = record }
         count += batch.records.count
-        bytes += Self.bytes(of: batch)
-    }
-
-    private static func bytes(of batch: ChangeBatch) -> Int {
-        batch.records.reduce(0) { $0 + $1.body.count + 160 }
+        bytes += batch.records.estimatedBytes
     }
 }
 

@@ -33,13 +33,10 @@ final class PostgresLogClient {
     ///
     /// - Throws: After ``LogError/unavailable(_:)``, it is unknown whether the steps were applied.
     func runWithRetry(_ steps: [Step]) throws(LogError) -> [Rows] {
-        var isRetry = false
-        while true {
-            do { return try runOnce(steps) } catch {
-                guard error.isLost, !isRetry else { throw error.cause }
-                isRetry = true
-            }
+        do { return try runOnce(steps) } catch {
+            guard error.isLost else { throw error.cause }
         }
+        do { return try runOnce(steps) } catch { throw error.cause }
     }
 
     /// Runs one idempotent statement, with the same retry.
@@ -114,11 +111,7 @@ extension LogError {
                 "log: \(detail). Create it with CREATE DATABASE, or use another database in the URL"
             )
         case .insufficientPrivilege:
-            self = .misconfigured(
-                """
-                log: \(detail); \(user) \(url.requiredPrivileges)
-                """
-            )
+            self = .misconfigured("log: \(detail); \(user) \(url.requiredPrivileges)")
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")
         case _ where error.kind == .misconfigured: self = .misconfigured("log: \(detail)")
         default: self = .unavailable(detail)

@@ -135,7 +135,7 @@ package actor PostgresLogSink: LogSink {
         to run: RunID,
         at offset: Int64?
     ) throws(LogError) -> Int64 {
-        var failure = LogError.unavailable("another process keeps writing the log of run \(run)")
+        var failure = LogError.contended(run)
         var sentEnd: Int64?
         var chosen: LogBatch?
         for _ in 0..<3 {

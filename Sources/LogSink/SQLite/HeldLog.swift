@@ -81,11 +81,8 @@ extension SQLiteLogSink {
 
     /// Returns the newest logs whose origin was never recorded, as by an earlier release.
     package func runsWithoutOrigin(limit: Int) throws(LogError) -> [RunID] {
-        try texts(
-            "SELECT run FROM log WHERE origin IS NULL ORDER BY id DESC LIMIT ?",
-            .integer(limit)
-        )
-        .map { RunID($0) }
+        let sql = "SELECT run FROM log WHERE origin IS NULL ORDER BY id DESC LIMIT ?"
+        return try texts(sql, .integer(limit)).map { RunID($0) }
     }
 
     /// Records the origin of `runs`; with `nil` they stay readable, but are no longer listed.

@@ -27,7 +27,10 @@ struct SQLiteLogInventory {
         if builtFor != present { try connection.execute(Self.rebuild) }
         builtFor = present
         let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(age)]
-        let found = try batch(Self.surplusOfDueJobs, times + [.integer(runs)])
+        let limits: [SQLValue] = [.integer(runs), .integer(ExpiredLog.batch)]
+        let found = try connection.query(Self.surplusOfDueJobs, times + limits) {
+            ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
+        }
         if found.isEmpty {
             _ = try connection.run(Self.reschedule, times)
             try connection.execute(Self.forgetJobsWithoutLogs)
@@ -63,18 +66,10 @@ struct SQLiteLogInventory {
                     return .init(id: id, job: job, bytes: $0.integer(2), closedAt: $0.integer(3))
                 }
             }
-            if case let chosen = shares.choose(among: logs), !chosen.isEmpty {
-                return chosen.map(\.id)
-            }
+            let chosen = shares.choose(among: logs)
+            if !chosen.isEmpty { return chosen.map(\.id) }
         }
         return []
-    }
-
-    /// Runs a query whose last parameter, after `values`, is the size of a batch.
-    private func batch(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {
-        try connection.query(sql, values + [.integer(ExpiredLog.batch)]) {
-            ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
-        }
     }
 
     // MARK: Statements

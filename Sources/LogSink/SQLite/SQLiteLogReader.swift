@@ -65,8 +65,7 @@ package actor SQLiteLogReader: LogReader {
     package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         guard let tables = try tables() else { return [:] }
         var lengths: [RunID: LogLength] = [:]
-        for start in stride(from: 0, to: runs.count, by: Self.lengthsPerQuery) {
-            let some = runs[start..<min(start + Self.lengthsPerQuery, runs.count)]
+        for some in runs.slices(ofAtMost: Self.lengthsPerQuery) {
             let found = try LogError.translating { try tables.lengths(of: some) }
             lengths.merge(found) { $1 }
             await Task.yield()

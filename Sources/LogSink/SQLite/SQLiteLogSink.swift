@@ -78,7 +78,7 @@ package actor SQLiteLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         try load(run)
         let now = SystemClock.monotonic
-        var end: Int64
+        let end: Int64
         if open[run]?.canBuffer(for: offset, at: now) == true {
             // Mutates in place to avoid copying the buffer.
             open[run]?.layout.add(batch)
@@ -150,7 +150,7 @@ package actor SQLiteLogSink: LogSink {
             // Another process has written to the log, so reload it and retry.
             open[run] = try reloaded(run, with: known)
         }
-        throw .unavailable("another process keeps writing the log of run \(run)")
+        throw .contended(run)
     }
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
@@ -229,8 +229,7 @@ package actor SQLiteLogSink: LogSink {
         while true {
             let surplus = try LogError.translating(find)
             guard !surplus.isEmpty else { return removed }
-            for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
-                let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
+            for step in surplus.slices(ofAtMost: ExpiredLog.step) {
                 try LogError.translating {
                     try tables.connection.inTransaction { try tables.remove(step) }
                     // Releases the disk space of the removed logs, a bounded amount at a time.
@@ -287,9 +286,7 @@ package actor SQLiteLogSink: LogSink {
         if try !store(buffer) {
             // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
-            guard try store(buffer) else {
-                throw .unavailable("another process keeps writing the log of run \(run)")
-            }
+            guard try store(buffer) else { throw .contended(run) }
         }
         buffer.markStored(at: now)
         open[run] = buffer

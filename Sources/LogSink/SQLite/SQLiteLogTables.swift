@@ -106,10 +106,9 @@ struct SQLiteLogTables {
 
     /// Returns the progress and results of `run`.
     func facts(of run: RunID) throws(LogError) -> RunFacts {
+        let sql = "SELECT facts FROM log WHERE run = ?"
         let texts = try LogError.translating {
-            try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) {
-                $0.optionalText(0)
-            }
+            try connection.query(sql, [.text(run.text)]) { $0.optionalText(0) }
         }
         guard let text = texts.first else { throw .noSuchLog(run) }
         return RunFacts(stored: text)
@@ -181,13 +180,11 @@ struct SQLiteLogTables {
         guard isExpected == 1 else { return false }
         let change = layout.change
         try write(change.writes, of: buffer.number)
-        guard !change.dropped.isEmpty else { return true }
+        let dropped = change.dropped
+        guard !dropped.isEmpty else { return true }
         try connection.run(
             "DELETE FROM chunk WHERE log = ? AND start >= ? AND start < ?",
-            [
-                .integer(buffer.number), .integer(change.dropped.lowerBound),
-                .integer(change.dropped.upperBound),
-            ]
+            [.integer(buffer.number), .integer(dropped.lowerBound), .integer(dropped.upperBound)]
         )
         return true
     }
@@ -251,12 +248,8 @@ struct SQLiteLogTables {
 
     /// Records the tenant of each job, unless one is recorded already.
     func remember(_ tenants: [UID: String]) throws(SQLiteError) {
-        for (job, tenant) in tenants {
-            try connection.run(
-                "INSERT OR IGNORE INTO log_tenant VALUES(?, ?)",
-                [.text(job.text), .text(tenant)]
-            )
-        }
+        let sql = "INSERT OR IGNORE INTO log_tenant VALUES(?, ?)"
+        for (job, tenant) in tenants { try connection.run(sql, [.text(job.text), .text(tenant)]) }
     }
 
     func remove(_ logs: ArraySlice<ExpiredLog>) throws(SQLiteError) {
