@@ -1,8 +1,6 @@
-// Stores logs in PostgreSQL, or in the node's own file while that server has too many connections.
-
 internal import Vocabulary
 
-/// Keeps a new log in `local` when `server` grants no connection, and reads from both.
+/// Keeps a new log in the node's own file while PostgreSQL has no connection left; reads from both.
 ///
 /// A log stays in the store in which it was opened. Logs from before the node was given a server
 /// therefore remain readable too, until retention removes them.

@@ -73,8 +73,7 @@ extension LogChunk {
 }
 
 extension ByteReader {
-    /// Reads a segment's header, and advances `time` from the previous segment's time to this
-    /// one's.
+    /// Reads a segment's header, and advances `time` from the previous segment's to this one's.
     fileprivate mutating func segment(after time: inout Int64) throws -> LogBatch.Segment {
         let header = try unsigned()
         time &+= try number()

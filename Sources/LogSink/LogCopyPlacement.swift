@@ -1,8 +1,6 @@
-// Which other node (the neighbour) keeps copies of a node's logs.
-
 package import Vocabulary
 
-/// Chooses the node that keeps log copies; the same set of nodes gives the same choice everywhere.
+/// Chooses the neighbour that keeps copies of a node's logs; equal sets of nodes give one choice.
 package enum LogCopyPlacement {
     /// How many nodes besides its own may hold a log; readers of every release ask at least these.
     package static let candidateCount = 8

@@ -1,11 +1,9 @@
-// The layout of a size-limited log: its head, its tail, and the dropped range between them.
-//
-// A log over its limit keeps its first bytes (head) and its last bytes (tail), up to half of the
-// limit each. A chunk is a group of consecutive lines that is stored and dropped as one.
-
 internal import Platform
 
 /// Assigns the lines of one log to chunks; a back end only stores the resulting changes.
+///
+/// A log over its limit keeps its first bytes (head) and its last bytes (tail), up to half of the
+/// limit each. A chunk is a group of consecutive lines that is stored and dropped as one.
 ///
 /// Lines are moved as byte ranges, so the cost of adding them grows with bytes and chunks, not with
 /// the number of lines. Lines that are added and dropped between two stored changes are never
@@ -102,8 +100,7 @@ package struct LogLayout: Equatable, Sendable {
         tailStart = offset
     }
 
-    /// Appends the unstored lines of `other`, so that none are lost when a second writer is
-    /// detected.
+    /// Appends the unstored lines of `other`, so that none are lost when a second writer is found.
     mutating func appendUnstored(of other: LogLayout) {
         var position = other.storedEnd
         for chunk in other.fullChunks + (other.open.map { [$0] } ?? []) where chunk.end > position {

@@ -1,8 +1,6 @@
-// A page of a log on the wire between members.
-
 package import Vocabulary
 
-/// The JSON form of a page, compatible with members of release 0.1.0.
+/// The JSON form of a page on the wire, compatible with members of release 0.1.0.
 ///
 /// That release does not support lines without a newline (open lines), and counts each line as one
 /// byte longer than its text. So an open line is sent with its last byte in a separate field. If

@@ -20,8 +20,7 @@ extension LogPage {
         return pieces
     }
 
-    /// Whether the page is valid: its lines are in order and within its end, and its numbers are in
-    /// safe ranges.
+    /// Whether the lines are in order and within the page's end, and all numbers in safe ranges.
     var isValid: Bool {
         var reached: Int64 = 0
         for segment in segments {

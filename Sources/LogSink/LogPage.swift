@@ -1,5 +1,3 @@
-// A page of a log, as returned to readers.
-
 internal import Platform
 package import Vocabulary
 

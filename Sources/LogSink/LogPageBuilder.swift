@@ -1,8 +1,6 @@
-// One page of a log, put together from chunks.
-
 internal import Vocabulary
 
-/// Builds a page from chunks, added in order until the page is full.
+/// Builds one page of a log from chunks, added in order until the page is full.
 package struct LogPageBuilder {
     /// The first offset that may be on the page.
     package let start: Int64

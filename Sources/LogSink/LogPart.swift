@@ -1,6 +1,4 @@
-// An increment that is appended to a copy of a log.
-
-/// The text of a log between two offsets, in pieces if the log's size limit has dropped some of it.
+/// The text to append to a copy of a log, in pieces if the log's size limit has dropped some of it.
 package struct LogPart: Sendable {
     typealias Piece = (start: Int64, batch: LogBatch)
 

@@ -82,8 +82,7 @@ private struct OpenLines {
     /// For each stream's unfinished line, its last bytes and whether the line has matched already.
     private var parts: [LogStream: (text: [UInt8], isFound: Bool)] = [:]
 
-    /// Whether a match ends in `line`, even one begun in an earlier piece; true once per whole
-    /// line.
+    /// Whether a match ends in `line`, even one begun in an earlier piece; once per whole line.
     mutating func isNewMatch(_ needle: LogNeedle, in line: LogLine) -> Bool {
         guard line.isOpen || !parts.isEmpty else { return needle.isIn(line.text) }
         let before = parts.removeValue(forKey: line.stream)
@@ -101,13 +100,9 @@ extension LogReader {
     /// Searches every retained line of the log of `run` for `needle`, up to the log's current end.
     ///
     /// It reads page by page and yields in between; memory is bounded by a page and `limit` lines.
-    /// Takes about a second for each 60 MB.
+    /// Takes about a second for each 60 MB. Rota's own lines are searched as well.
     ///
-    /// - Parameters:
-    ///   - run: The run whose log is searched.
-    ///   - needle: The search string; Rota's own lines are searched as well.
-    ///   - limit: The maximum number of lines to return; all matches are counted.
-    /// - Returns: The first matching lines, and the number of matches.
+    /// - Returns: The first `limit` matching lines, and the number of all matches.
     /// - Throws: ``LogError/noSuchLog(_:)``.
     package func search(
         _ run: RunID,

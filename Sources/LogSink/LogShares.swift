@@ -1,8 +1,6 @@
-// How the SQL log stores share their total limit among tenants and their jobs.
-
 internal import Vocabulary
 
-/// Chooses the logs to remove from a store that is over its limit; performs no I/O.
+/// Chooses the logs to remove from an SQL log store that is over its limit; performs no I/O.
 ///
 /// Tenants share the limit by `FairShare.level`, and a tenant's jobs share its part likewise. Only
 /// a job beyond its share loses logs, its oldest first. Open logs count but cannot be removed, so

@@ -22,11 +22,9 @@ package protocol LogSink: LogReader {
     var isShared: Bool { get }
     /// Opens the log of `run`; opening it again changes nothing, even if it is closed.
     ///
-    /// - Parameters:
-    ///   - run: The run that the log belongs to.
-    ///   - job: The job whose retention limits the log counts against.
-    ///   - keep: The bytes of text to keep (none if 0 or less), and how many of the job's logs to
-    ///     keep for how long. The count and age given for a job's newest run apply to all its logs.
+    /// `keep` gives the bytes of text to keep (none if 0 or less), and how many logs of `job` to
+    /// keep for how long. The count and age given for a job's newest run apply to all its logs.
+    ///
     /// - Throws: ``LogError`` if the store cannot create the log.
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError)
     /// Appends the lines of `batch` in order.
@@ -34,11 +32,9 @@ package protocol LogSink: LogReader {
     /// Callers should batch, since one call costs as much as many thousand lines. A line is kept
     /// whole or not at all: one longer than half the limit is dropped and reported as missing.
     ///
-    /// - Parameters:
-    ///   - batch: The lines; those of one call are kept together.
-    ///   - run: The run that the log belongs to.
-    ///   - offset: Where the batch starts, which makes retries safe: bytes that the log already has
-    ///     are skipped. `nil` appends at the log's end.
+    /// The lines of one call are kept together. `offset` is where they start, which makes retries
+    /// safe: bytes that the log already has are skipped. `nil` appends at the log's end.
+    ///
     /// - Returns: The offset after the last line.
     /// - Throws: ``LogError/noSuchLog(_:)``, ``LogError/closed(_:)``, ``LogError/gap(_:from:to:)``;
     ///   nothing is appended then. After ``LogError/unavailable(_:)`` from a server, it is unknown

@@ -1,8 +1,6 @@
-// Readers that wait for a log to grow, without a thread each.
-
 package import Vocabulary
 
-/// The readers waiting for each log; confined to the actor of a back end.
+/// The readers that wait for logs to grow, without a thread each; confined to a back end's actor.
 package struct LogWaiters {
     private struct Waiter {
         let number: UInt64

@@ -88,8 +88,7 @@ package struct ProgressReader: Equatable, Sendable {
         reserved.insert(name)
     }
 
-    /// Returns the last progress report in `batch`, and then the last value of each result, in
-    /// order.
+    /// Returns the last progress report in `batch`, then the last value of each result, in order.
     ///
     /// The lines stay in the output as well. A name beyond the limit is plain output.
     package mutating func read(_ batch: LogBatch) -> [ProgressLine] {

@@ -1,9 +1,7 @@
-// The progress and results that a run has reported so far.
-
 internal import Documents
 package import Vocabulary
 
-/// A run's progress and results, as its task printed them.
+/// A run's progress and results so far, as its task printed them.
 package struct RunFacts: Equatable, Sendable {
     package struct Progress: Equatable, Sendable {
         /// From 0 to 100, which means done.

@@ -1,5 +1,3 @@
-// The format of log parts in a backup.
-
 package import Vocabulary
 
 /// A part of a run's log as a backup holds it.

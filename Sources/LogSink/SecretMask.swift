@@ -137,8 +137,7 @@ package struct SecretMask: Sendable {
     /// How many of the last bytes are a secret; 0: none.
     func found(at node: Int32) -> Int { Int(nodes[Int(node)].found) }
 
-    /// Returns the first index from `start` where a secret may begin; the last index always
-    /// qualifies.
+    /// The first index from `start` where a secret may begin; the last index always qualifies.
     func nextBeginning(in bytes: [UInt8], from start: Int) -> Int {
         unsafe bytes.withUnsafeBytes { bytes in
             unsafe beginnings.withUnsafeBufferPointer { beginnings in

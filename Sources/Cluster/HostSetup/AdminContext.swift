@@ -1,11 +1,9 @@
-// Signs the `rota` command of a new master's host in as an administrator.
-
 internal import ClusterAccess
 internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Saves the context (URL, token and CA certificate) with which `rota` reaches the local master.
+/// Saves the context (URL, admin token and CA certificate) for `rota` on a new master's host.
 enum AdminContext {
     static func save(_ token: String, authority: String, for plan: HostPlan) async throws {
         try await save(

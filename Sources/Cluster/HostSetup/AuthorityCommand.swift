@@ -1,12 +1,10 @@
-// `rota-master authority generate`: creates a certificate authority for an existing cluster.
-
 internal import Certificates
 package import CommandTable
 internal import Membership
 internal import Platform
 internal import Sealing
 
-/// Creates a certificate authority.
+/// `rota-master authority generate`: creates a certificate authority for an existing cluster.
 package enum AuthorityCommand {
     package static let command = Command(
         "authority generate",

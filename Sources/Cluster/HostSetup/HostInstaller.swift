@@ -1,14 +1,10 @@
-// Writes a host's files and starts its members: what `init` and `join` have in common.
-//
-// Members are Rota's daemons: a master serves the API, and a node runs jobs.
-
 internal import CommandTable
 internal import Membership
 internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Sets up this host with the name, address, ports and folders in a ``HostPlan``.
+/// Writes this host's files by a ``HostPlan`` and starts its members, for both `init` and `join`.
 struct HostInstaller {
     static let options: [Option] =
         MemberOptions.storeOptions.filter { $0 != MemberOptions.configOption } + [

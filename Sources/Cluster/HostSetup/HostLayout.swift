@@ -1,9 +1,7 @@
-// Where a host keeps its settings, keys and data.
-
 internal import ClusterAccess
 internal import Platform
 
-/// The two folders of a host, and the files in them.
+/// The two folders in which a host keeps its settings, keys and data, and the files in them.
 package struct HostLayout: Equatable, Sendable {
     /// The layout that the system packages use.
     package static let system = Self(settingsFolder: "/etc/rota", dataFolder: "/var/lib/rota")

@@ -1,5 +1,3 @@
-// How one host is to be set up, and the settings that follow from it.
-
 internal import Membership
 internal import CommandTable
 package import Platform

@@ -1,9 +1,7 @@
-// Adds lines to the host rule, the file in which a host's owner restricts what tasks may do.
-
 internal import Platform
 internal import Vocabulary
 
-/// The text of a host rule; its comments and its other lines are kept.
+/// Adds lines to the host rule, which restricts tasks; its comments and its other lines are kept.
 package struct HostRuleText {
     private let path: String
     package private(set) var text: String

@@ -1,5 +1,3 @@
-// `rota-master init`: the first host of a new cluster.
-
 internal import Certificates
 internal import ClusterAccess
 package import CommandTable
@@ -11,7 +9,7 @@ package import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Creates a cluster.
+/// `rota-master init`: creates a cluster, with this as its first host.
 package enum InitCommand {
     private static let isolation = Option.flag(
         "isolate-tenants",

@@ -1,8 +1,3 @@
-// A joining host's requests to the masters.
-//
-// An invitation holds the masters' addresses, a hash of the cluster's CA certificate, and a ticket,
-// which is the secret that permits joining.
-
 internal import API
 internal import ClusterAccess
 internal import Documents
@@ -12,6 +7,9 @@ internal import Platform
 internal import Vocabulary
 
 /// Exchanges an invitation's ticket for the cluster's secrets, at whichever master responds.
+///
+/// An invitation holds the masters' addresses, a hash of the cluster's CA certificate, and a
+/// ticket, which is the secret that permits joining.
 struct JoinClient {
     /// A master's response other than an admission.
     struct Refusal: Error, CustomStringConvertible {

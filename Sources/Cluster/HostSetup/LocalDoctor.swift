@@ -1,5 +1,3 @@
-// One daemon's part of `rota doctor --local`.
-
 internal import API
 package import CommandTable
 internal import Documents
@@ -10,7 +8,7 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Checks a member from its own host, without a master and whether or not it is running.
+/// A daemon's part of `rota doctor --local`: checks it without a master, whether or not it runs.
 ///
 /// The daemon's own binary runs the checks, so settings are validated exactly as at startup.
 package enum LocalDoctor {

@@ -119,8 +119,7 @@ extension MemberProgram {
     /// The flags that may also appear in the daemon's settings file.
     package var settings: [Option] { options.filter { $0 != MemberOptions.configOption } }
 
-    /// Returns the settings file that `invocation` names, or else this host's default, if it
-    /// exists.
+    /// The settings file that `invocation` names, or else this host's default, if that exists.
     ///
     /// The default file is not used if the command line gives the store or the data folder.
     package func settingsPath(for invocation: Invocation) -> String? {
@@ -132,8 +131,7 @@ extension MemberProgram {
 
     /// Calls `work` with `invocation`, completed by the file's settings for `options`.
     ///
-    /// - Throws: An error in the file, or the error of `work` with the line of the setting at
-    ///   fault.
+    /// - Throws: An error in the file, or the error of `work` with the line of the faulty setting.
     package func withSettings<Result>(
         _ invocation: Invocation,
         for options: [Option],

@@ -1,12 +1,10 @@
-// What the daemons' main functions have in common: help, version, errors, exit codes.
-
 package import CommandTable
 internal import Glibc
 internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// One of the two daemons' programs.
+/// One of the two daemons' programs, which share help, version, errors and exit codes.
 package enum MemberProgram: String, CaseIterable, Sendable {
     case master
     case node

@@ -1,8 +1,3 @@
-// `rota-master recovery create` and `rota-master recover`.
-//
-// The recovery file holds a private key that an operator keeps elsewhere. Masters encrypt the
-// cluster's keys (the ring) for it in the store, so that a new master can read them.
-
 internal import ClusterAccess
 package import CommandTable
 internal import LockLease
@@ -13,7 +8,10 @@ internal import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Creates a recovery file, and brings back a master with one.
+/// `rota-master recovery create`, and `rota-master recover`, which brings back a master.
+///
+/// The recovery file holds a private key that an operator keeps elsewhere. Masters encrypt the
+/// cluster's keys (the ring) for it in the store, so that a new master can read them.
 package enum RecoveryCommands {
     /// The master's settings that say what goes into the file.
     private static let sources = [

@@ -1,11 +1,9 @@
-// Runs a part of a command as the service would: with its user and its environment.
-
 internal import Documents
 internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// This program, started again as the user of the members' service.
+/// This program, started again with the user and the environment of the members' service.
 ///
 /// Changing only the user of root's own process would keep its home folder, groups and variables,
 /// in which libraries look for passwords and certificates.

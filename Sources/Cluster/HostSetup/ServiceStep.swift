@@ -1,11 +1,9 @@
-// The part of a command that uses the store, and that therefore runs as the service does.
-
 internal import Documents
 internal import Membership
 package import Platform
 package import Vocabulary
 
-/// Work whose request and result are JSON, so that a child process can do it.
+/// A command's work on the store; request and result are JSON, so it can run as the service's user.
 package struct ServiceStep: Sendable {
     /// The first argument of the child process; it is internal, and so in no table of commands.
     static let subcommand = "service-step"

@@ -1,5 +1,3 @@
-// The certificates, keys and password files that a store's URL names.
-
 package import LockLease
 internal import Membership
 package import Platform
@@ -7,7 +5,7 @@ internal import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Puts the files of a store's URL where the members can read them, on this host or another.
+/// Puts the certificates, keys and password files that a store's URL names where members read them.
 package struct StoreFiles: Sendable {
     private static let byteLimit = 1 << 20
     /// The folders that do not last, or that the units hide from the members.

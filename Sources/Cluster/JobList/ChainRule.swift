@@ -1,5 +1,3 @@
-// Classifies a batch for a replica: next, already applied, too far ahead, diverged or invalid.
-
 internal import LockLease
 internal import Vocabulary
 

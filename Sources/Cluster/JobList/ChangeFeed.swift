@@ -1,8 +1,6 @@
 // Streams the job list's changes to watchers in order; a watch can resume on any node.
 //
-// The job list holds all jobs and other objects; the replica is this member's copy of it. Each
-// commit has a revision. The head is the newest one, and the horizon is the oldest from which a
-// watch can still start.
+// The head is the newest revision, and the horizon is the oldest from which a watch can start.
 
 package import Manifests
 internal import Platform

@@ -1,8 +1,7 @@
 // A watcher's position in the history of the job list.
 //
-// The job list holds all jobs and other objects, and is read from this member's copy (replica). A
-// bookmark is an item that carries only a revision from which to resume. The horizon is the oldest
-// such revision still kept, and a new epoch begins when the store is restored.
+// A bookmark is an item that carries only a revision from which to resume. The horizon is the
+// oldest such revision still kept.
 
 internal import Manifests
 internal import Platform

@@ -1,7 +1,6 @@
 // Installs a job list snapshot: first its chunks of rows, then the changes made meanwhile.
 //
-// A snapshot replaces a member's copy (replica) of all jobs and other objects. Its chunks may be
-// read at different positions; a position is a revision with a digest of the history up to it.
+// The chunks of a snapshot may be read at different positions.
 
 package import Gossip
 internal import LockLease
@@ -11,8 +10,7 @@ package import Vocabulary
 /// The progress of a snapshot installation, and its next step.
 package struct InstallProgress: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
-        /// Fetch the rows that follow the key `after`, from a replica whose history includes
-        /// `base`.
+        /// Fetch the rows after the key `after`, from a replica whose history includes `base`.
         ///
         /// Both are `nil` for the first chunk, which any replica may supply.
         case chunk(after: ObjectKey?, base: Position?)

@@ -68,8 +68,7 @@ extension Replica: AuditedList {
 
     /// Verifies the next `limit` rows on disk, and returns a report once all have been verified.
     ///
-    /// At the end of a pass, it also replaces each recorded checksum that differs from the rows on
-    /// disk.
+    /// At the end of a pass, it also replaces each recorded checksum that differs from the disk's.
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {
         try flush()
         var pass = file.scrub ?? ScrubPass()

@@ -114,8 +114,7 @@ extension Replica {
         }
     }
 
-    /// Returns the definitions of the existing jobs in `uids`, each parsed and validated
-    /// separately.
+    /// Returns the definitions of the existing jobs in `uids`, each parsed and validated by itself.
     ///
     /// - Complexity: One lookup per job that is not cached, on the reader's thread.
     package nonisolated func definitions(

@@ -5,8 +5,7 @@ internal import SQLite
 internal import Vocabulary
 
 extension Replica {
-    /// Resolves job names from this replica; a deleted job keeps its name while its tombstone
-    /// exists.
+    /// Resolves job names from this replica; a deleted job keeps its name while it has a tombstone.
     ///
     /// If the replica cannot be read, records keep their stored names.
     package nonisolated var jobNames: JobNames {

@@ -1,7 +1,6 @@
 // Reads from the replica (the local job list): single objects, pages of objects, and past changes.
 //
-// A revision (`epoch`, `sequence`) numbers a commit; a position adds a digest of the history up to
-// it. A horizon is the revision up to which changes, or records of deletions, have been dropped.
+// A horizon is the revision up to which changes, or records of deletions, have been dropped.
 
 package import Gossip
 internal import SQLite

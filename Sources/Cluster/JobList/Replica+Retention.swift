@@ -4,8 +4,7 @@ internal import SQLite
 package import Vocabulary
 
 extension Replica {
-    /// The batches and tombstones examined per compaction, limited so that readers do not wait
-    /// long.
+    /// The most batches and tombstones that one compaction examines, so that readers wait little.
     private static let dropLimit = 2_000
 
     /// Sets the revision after which members still need changes, and compacts the log.

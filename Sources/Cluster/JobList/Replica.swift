@@ -1,7 +1,6 @@
 // The local on-disk replica of the job list, which follows the store commit by commit.
 //
-// The job list holds all jobs and other objects. A batch is the changes of one commit, and a
-// position is a commit's revision with a digest of the history up to it.
+// A batch is the changes of one commit; a position is a revision with a digest of its history.
 
 package import Platform
 internal import SQLite

@@ -119,8 +119,7 @@ extension Connection {
         try counts.write(to: self)
     }
 
-    /// Rebuilds the entries if release 0.1.0 wrote any outlines, since it usually omitted the
-    /// tenant.
+    /// Rebuilds the entries if release 0.1.0, which usually omitted the tenant, wrote any outlines.
     func addTenantsToOutlines() throws {
         // The tenant is the last field, and no other field ends in a quotation mark.
         let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"

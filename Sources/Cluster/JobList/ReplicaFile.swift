@@ -1,7 +1,4 @@
 // The replica's SQLite file: its opening, and how a damaged one is set aside.
-//
-// A batch is the changes of one commit, and a position is a commit's revision with a digest of the
-// history up to it.
 
 internal import Platform
 internal import SQLite

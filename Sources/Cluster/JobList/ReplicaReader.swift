@@ -1,11 +1,9 @@
-// Reads the replica (the local job list) concurrently with the thread that writes it.
-
 internal import Platform
 internal import SQLite
 internal import Synchronization
 internal import Vocabulary
 
-/// A read-only connection on its own thread; each call sees a consistent snapshot.
+/// Reads the replica on its own connection and thread; each call sees a consistent snapshot.
 ///
 /// With the write-ahead log, reader and writer never block each other. Hundreds of watchers share
 /// this connection and cost the writer only CPU time. <https://www.sqlite.org/wal.html#concurrency>

@@ -1,6 +1,4 @@
-// The SQLite tables of the replica.
-
-/// The schema of a member's local copy of the job list.
+/// The SQLite tables of the replica, a member's local copy of the job list.
 ///
 /// A file too old to migrate is set aside and fetched again, since the store is authoritative.
 enum ReplicaSchema {

@@ -1,5 +1,3 @@
-// The settings of the replica and its change feed.
-
 /// Settings of a ``Replica``, a member's copy of the job list with a log of change batches.
 package struct ReplicaSettings: Equatable, Sendable {
     /// The SQLite file, which is created if missing; its directory must exist.

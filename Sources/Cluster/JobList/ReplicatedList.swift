@@ -1,7 +1,6 @@
 // The interface through which gossip and the change feed use a member's replica.
 //
-// A replica is a node's or master's copy of the job list, which holds all jobs and other objects. A
-// batch is the changes of one commit, and a position is a commit's revision with a digest of the
+// A batch is the changes of one commit, and a position is a commit's revision with a digest of the
 // history up to it.
 
 package import Gossip
@@ -24,8 +23,7 @@ package protocol ReplicatedList: Sendable {
     ///
     /// Only an empty result means that there are no more.
     ///
-    /// - Throws: ``ReplicaError/compacted(horizon:)`` if `revision` is not part of the kept
-    ///   history.
+    /// - Throws: ``ReplicaError/compacted(horizon:)`` if `revision` is not in the kept history.
     func changes(
         after revision: Revision,
         limit: Int

@@ -213,8 +213,7 @@ package actor StoreTailer {
                 case .finished: break reading
                 case .chunk(let key, _): try await copyRows(after: key, into: installation)
                 case .changes(let revision):
-                    // The history was compacted during the read, so the pages read so far are
-                    // useless.
+                    // A compaction during the read has made the pages read so far useless.
                     guard let batches = try await changes(after: revision), !batches.isEmpty else {
                         throw StoreError.unavailable(
                             "the job list changed faster than it could be read"

@@ -1,10 +1,6 @@
-// Decides what a replica (a member's copy of the job list) requests from the store next.
-
 package import Vocabulary
 
-/// The state of one catch-up, which chooses between replaying changes and copying a snapshot.
-///
-/// It compares positions, each a commit's revision with a digest of the history up to it.
+/// One catch-up of a replica, which asks the store either for changes to replay or for a snapshot.
 package struct TailPlan: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
         case changes(after: Revision)

@@ -9,8 +9,7 @@ final class PostgresLogClient {
     /// The timeouts for one call and for connecting.
     private static let callTimeout = Duration.seconds(5)
     private static let connectTimeout = Duration.seconds(2)
-    /// How long a connection failure is cached, so that queued calls do not each wait for a
-    /// timeout.
+    /// How long a failure to connect is cached, so that queued calls do not each await a timeout.
     private static let failureCacheTime = Duration.milliseconds(250)
 
     let url: SchemaAddress

@@ -63,8 +63,7 @@ enum PostgresLogInventory {
 
     /// Makes the writer `$1` the pruner, unless another began a pruning round in the last 90 s.
     ///
-    /// On success it returns the last log ids that were counted (`settled`) and rechecked
-    /// (`audited`).
+    /// On success it returns the last log ids counted (`settled`) and rechecked (`audited`).
     static let takeTurn = """
         UPDATE log_upkeep SET holder = $1, began = now() WHERE EXISTS (
             SELECT FROM log_upkeep

@@ -1,12 +1,10 @@
-// The SQL statements that read and write the central log store.
-//
-// A log is a row of `log`, plus rows of `chunk` that hold its lines. One that exceeds its size
-// limit keeps only its start (head) and its end (tail); the range between them is missing.
-
 internal import Postgres
 internal import Vocabulary
 
-/// Builds statements and decodes their results.
+/// Builds the statements that read and write the central log store, and decodes their results.
+///
+/// A log is a row of `log`, plus rows of `chunk` that hold its lines. One that exceeds its size
+/// limit keeps only its start (head) and its end (tail); the range between them is missing.
 enum PostgresLogQueries {
     private static let fields = """
         id, byte_limit, end_offset, head_end, tail_start, is_head_full, closed_at IS NOT NULL

@@ -1,5 +1,3 @@
-// Reads the central log store.
-
 internal import Platform
 internal import Postgres
 package import Vocabulary

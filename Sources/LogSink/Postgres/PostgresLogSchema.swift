@@ -1,8 +1,6 @@
-// The tables of the central log store, and their creation and migration.
-
 internal import Postgres
 
-/// Creates or migrates the log tables for this release, or reports why that is impossible.
+/// Creates or migrates the central log store's tables, or reports why this release cannot.
 struct PostgresLogSchema {
     static let version: Int64 = 2
     /// Rota's own error code for a schema with unrelated tables, or tables of a newer release.

@@ -1,10 +1,8 @@
-// The central log store: the output of every run of all nodes, on one PostgreSQL server.
-
 internal import Platform
 internal import Postgres
 package import Vocabulary
 
-/// Writes logs to a PostgreSQL server over one connection, on a thread of its own.
+/// The central log store: writes to a PostgreSQL server over one connection, on its own thread.
 ///
 /// Each batch is one statement, which applies only if the log still ends where this sink expects.
 /// So a batch whose response was lost can be retried: the log ends either where it did before or at

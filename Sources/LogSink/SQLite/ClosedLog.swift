@@ -1,8 +1,6 @@
-// The metadata needed to copy the log of a finished run.
-
 package import Vocabulary
 
-/// A complete log, without its lines.
+/// A complete log without its lines: the metadata needed to copy it.
 package struct ClosedLog: Equatable, Sendable {
     /// Limits on the age, number and total size of the logs that are asked for.
     package struct Limits: Sendable {

@@ -1,5 +1,3 @@
-// Reads the embedded log store while another process writes it.
-
 internal import Platform
 internal import SQLite
 package import Vocabulary

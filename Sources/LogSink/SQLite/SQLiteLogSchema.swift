@@ -1,14 +1,11 @@
-// The tables of the embedded log store, and their creation and migration.
-
 internal import SQLite
 
-/// The tables and their schema version, which is recorded in the file.
+/// Creates and migrates the tables of the embedded log store, whose file records their version.
 enum SQLiteLogSchema {
     /// The current schema version; new files and those of the first releases have 0.
     static let version: Int64 = 2
 
-    /// The settings of each writing connection; `auto_vacuum` works only before the first table
-    /// exists.
+    /// The settings of each writing connection; `auto_vacuum` works only before any table exists.
     private static let settings = """
         PRAGMA auto_vacuum = INCREMENTAL;
         PRAGMA journal_mode = WAL;
@@ -41,8 +38,7 @@ enum SQLiteLogSchema {
         );
         """
 
-    /// The migration to version 1, which adds per-job retention; its defaults defer to the sink's
-    /// policy.
+    /// The migration to version 1, which adds per-job retention that defaults to the sink's policy.
     private static let migrationToV1 = """
         ALTER TABLE log ADD COLUMN keep_runs INTEGER NOT NULL DEFAULT 9223372036854775807;
         ALTER TABLE log ADD COLUMN keep_age INTEGER NOT NULL DEFAULT 9223372036854775807;

@@ -1,10 +1,8 @@
-// The embedded log store: the output of every run of one node, in one SQLite file.
-
 internal import Platform
 internal import SQLite
 package import Vocabulary
 
-/// Writes logs to one SQLite file, on a thread of its own.
+/// The embedded log store: writes the logs of one node to one SQLite file, on a thread of its own.
 ///
 /// One process writes; others read the file meanwhile through ``SQLiteLogReader``. If two processes
 /// do write the same log, each detects the other's lines and appends after them. A power failure
@@ -32,8 +30,7 @@ package actor SQLiteLogSink: LogSink {
     ///   - path: The file; SQLite puts two more beside it.
     ///   - holdsCopies: Whether the file is for other nodes' logs, and records their origins.
     ///   - clock: Supplies the opening and closing times of logs, on which retention is based.
-    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is not a Rota log
-    ///   database.
+    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is no Rota log database.
     package init(
         path: String,
         holdsCopies: Bool = false,

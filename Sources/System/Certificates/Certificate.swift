@@ -1,9 +1,7 @@
-// An X.509 certificate and the properties that Rota needs from it.
-
 internal import CGnuTLS
 package import Vocabulary
 
-/// A certificate as a value.
+/// An X.509 certificate, with the properties that Rota needs from it.
 ///
 /// - SeeAlso: RFC 5280; RFC 7468 for PEM.
 package struct Certificate: Equatable, Sendable {

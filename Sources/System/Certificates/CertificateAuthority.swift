@@ -1,10 +1,8 @@
-// A private certificate authority.
-
 internal import CGnuTLS
 internal import Glibc
 package import Vocabulary
 
-/// Issues certificates for servers.
+/// A private authority that issues certificates for servers.
 package struct CertificateAuthority: Sendable {
     /// How far certificates are backdated, for clients whose clocks are behind.
     package static let backdating = Duration.seconds(3_600)

@@ -1,5 +1,3 @@
-// A certificate with its key, ready for handshakes.
-
 internal import CGnuTLS
 
 /// The certificate chain and private key with which a server authenticates itself.

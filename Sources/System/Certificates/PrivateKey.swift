@@ -1,8 +1,6 @@
-// The private key of a certificate.
-
 internal import CGnuTLS
 
-/// A private key that is redacted when printed.
+/// The private key of a certificate, which is redacted when printed.
 package struct PrivateKey: Equatable, Sendable {
     /// The secret key in PEM; write it only to where the key is stored.
     package let pem: String

@@ -1,6 +1,4 @@
-// Ranges of IP addresses in settings.
-
-/// A single address or a network, in which an IPv4-mapped address counts as IPv4.
+/// An IP address or a network in a setting, in which an IPv4-mapped address counts as IPv4.
 package struct AddressRange: Sendable {
     private let network: Network
 

@@ -1,8 +1,6 @@
-// A URL as curl understands it, checked before anything is sent.
-
 internal import CCurl
 
-/// The parts of a URL that matter before sending.
+/// A URL as curl understands it, checked before anything is sent.
 struct CheckedURL {
     let text: String
     let scheme: String

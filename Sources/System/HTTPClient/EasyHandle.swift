@@ -1,9 +1,7 @@
-// A thin, owning wrapper over one `CURL *`, which sets a transfer's options from its request.
-
 internal import CCurl
 internal import Glibc
 
-/// One transfer's handle, freed when the value is destroyed.
+/// One transfer's `CURL *` with the options of its request, freed when the value is destroyed.
 @safe
 struct EasyHandle: ~Copyable {
     let pointer: UnsafeMutableRawPointer

@@ -75,8 +75,7 @@ package struct HTTPIdentity: Hashable, Sendable {
     package var authorities: String?
     /// The trusted authorities as PEM text instead of a file.
     package var authorityText: String?
-    /// Whether to skip server verification; only for fetching data that is then checked by
-    /// fingerprint.
+    /// Whether to skip server verification; only for data that is then checked by fingerprint.
     package var skipsServerVerification = false
     /// The path of the client certificate.
     package var certificate: String?

@@ -95,8 +95,7 @@ package final class HTTPClient: Sendable {
                     continuation.resume(returning: $0)
                 }
                 loop.send(.start(number, order))
-                // If the task was already cancelled, its handler ran before there was a transfer to
-                // cancel.
+                // A task that was already cancelled ran its handler before there was a transfer.
                 if Task.isCancelled { loop.send(.cancel(number)) }
             }
         } onCancel: {

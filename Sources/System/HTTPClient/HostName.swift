@@ -1,8 +1,6 @@
-// The host name that this host presents to a mail server.
-
 internal import Glibc
 
-/// The name of this host with its domain.
+/// The name of this host with its domain, which it presents to a mail server.
 enum HostName {
     /// The name that `hostname --fqdn` reports; the first use may block on the resolver.
     static let full: String = {

@@ -1,8 +1,6 @@
-// A thin wrapper over `CURLM *`: many transfers at a time.
-
 internal import CCurl
 
-/// The handle of all transfers of one thread.
+/// The `CURLM *` that runs all transfers of one thread.
 // Guarded by confinement to the loop's thread; other threads call only `wake`, under one of the
 // loop's locks.
 @safe struct MultiHandle: @unchecked Sendable {

@@ -1,8 +1,6 @@
-// Converting IP addresses between text and binary form.
-
 internal import Glibc
 
-/// IPv4 and IPv6 addresses, as 4 or 16 bytes in network byte order.
+/// Converts IPv4 and IPv6 addresses between text and 4 or 16 bytes in network byte order.
 enum NumericAddress {
     /// The bytes of `::ffff:0:0/96`, which precede an IPv4 address that is written as IPv6.
     static let mappedPrefix = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]

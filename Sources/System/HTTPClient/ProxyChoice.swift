@@ -96,8 +96,7 @@ package struct ProxyChoice: Sendable {
         do { return proxy(for: try CheckedURL(url)) } catch { return nil }
     }
 
-    /// The distinct names in `urls` that go through a proxy, but that `rule` has this machine
-    /// resolve.
+    /// The distinct names in `urls` that go through a proxy, but that `rule` has this host resolve.
     ///
     /// A URL whose host is still a template is left out.
     package func hostsToResolve(in urls: [String], under rule: AddressRule) -> [String] {

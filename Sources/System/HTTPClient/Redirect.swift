@@ -1,8 +1,6 @@
-// Resolving a redirect's target against the request's URL.
-
 internal import CCurl
 
-/// The target of a `Location` header.
+/// The target of a `Location` header, resolved against the request's URL.
 package struct Redirect: Equatable, Sendable {
     package let url: String
     /// Whether the scheme, host and port match the request's.
@@ -10,9 +8,8 @@ package struct Redirect: Equatable, Sendable {
     /// Whether the redirect leads from HTTPS to an unencrypted scheme.
     package let isDowngrade: Bool
 
-    /// - Parameters:
-    ///   - location: Absolute, or relative to `url`.
-    ///   - url: Where the request went.
+    /// Resolves `location`, which is absolute or relative to the request's `url`.
+    ///
     /// - SeeAlso: RFC 3986, section 5.2.
     package init?(location: String, from url: String) {
         guard let parser = unsafe curl_url() else { return nil }

@@ -1,8 +1,6 @@
-// The certificate authorities that a call trusts by default.
-
 internal import Glibc
 
-/// Finds the host's CA bundle when it is not where Debian's libcurl expects it.
+/// Finds the CA bundle that calls trust by default, if it is not where Debian's libcurl expects it.
 package enum SystemAuthorities {
     private static let debianBundle = "/etc/ssl/certs/ca-certificates.crt"
     /// The bundle paths of Red Hat, SUSE and Alpine.

@@ -1,5 +1,3 @@
-// Backpressure for a response whose consumer is not ready.
-
 internal import Synchronization
 
 /// Pauses a transfer's body while closed, so that the connection fills up and the server waits.

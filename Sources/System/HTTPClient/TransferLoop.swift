@@ -1,10 +1,8 @@
-// The client's own thread: all transfers at a time in one `curl_multi_poll(3)`.
-
 internal import CCurl
 internal import Glibc
 internal import Synchronization
 
-/// A thread that carries out transfers until it is stopped.
+/// The client's thread, which runs all transfers in one `curl_multi_poll(3)` until it is stopped.
 ///
 /// The multi handle belongs to the thread; others only wake it, which curl allows, and not once
 /// the thread has freed it.

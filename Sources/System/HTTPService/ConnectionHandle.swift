@@ -1,10 +1,8 @@
-// A thin wrapper over `MHD_Connection *`: what may be done to one connection.
-
 internal import CMicroHTTPD
 internal import Glibc
 internal import Vocabulary
 
-/// One connection, valid until the daemon (libmicrohttpd) reports the request as completed.
+/// One `MHD_Connection *`, valid until the daemon (libmicrohttpd) reports the request as completed.
 // Guarded by the phase of the exchange or feed that holds it, under that one's lock.
 @safe struct ConnectionHandle: @unchecked Sendable {
     private let pointer: OpaquePointer
@@ -45,8 +43,7 @@ internal import Vocabulary
         values(.HEADER_KIND).map { ($0.name.lowercased(), $0.value) }
     }
 
-    /// The decoded query parameters in the order sent; the daemon has already turned `+` into a
-    /// space.
+    /// The decoded query parameters in the order sent; the daemon has turned `+` into a space.
     var query: [(name: String, value: String)] {
         values(.GET_ARGUMENT_KIND).map {
             (PercentCoding.decode($0.name), PercentCoding.decode($0.value))

@@ -1,5 +1,3 @@
-// Evicts idle connections to keep room for new ones.
-
 internal import Glibc
 internal import Synchronization
 
@@ -45,8 +43,7 @@ final class ConnectionTable: Sendable {
             state.waiting[oldest.key] = nil
             return oldest.key
         }
-        // The daemon sees the shutdown and closes the socket; until then the descriptor is not
-        // reused.
+        // The descriptor is not reused until the daemon sees the shutdown and closes the socket.
         if let evicted { shutdown(evicted, Int32(SHUT_RDWR)) }
     }
 

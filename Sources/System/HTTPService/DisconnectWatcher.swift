@@ -95,8 +95,7 @@ final class DisconnectWatcher: Sendable {
             guard unsafe poll(&polls, nfds_t(polls.count), -1) > 0 else { continue }
             if polls[0].revents != 0 { drain() }
             for (number, poll) in zip(numbers, polls.dropFirst()) where poll.revents != 0 {
-                // Look up by number, since the descriptor may have been reused for another
-                // connection.
+                // Look up by number, since another connection may have reused the descriptor.
                 state.withLock { $0.watched.removeValue(forKey: number) }?.callback()
             }
         }

@@ -243,8 +243,7 @@ final class Exchange: Sendable {
     private func queue(_ native: consuming NativeResponse?, _ response: HTTPResponse) -> MHD_Result
     {
         guard let native else { return .NO }
-        // The daemon writes these itself, and duplicates could be parsed differently by two
-        // recipients.
+        // The daemon writes these itself, and two recipients could parse duplicates differently.
         let ours: Set = ["content-length", "transfer-encoding", "connection", "date"]
         for (name, value) in response.headers where !ours.contains(name.lowercased()) {
             guard native.add(name, value) else { return .NO }

@@ -1,8 +1,6 @@
-// A streamed response body for one client, which uses no thread while idle.
-
 internal import Synchronization
 
-/// Pulls chunks from a stream one at a time.
+/// A streamed response body for one client, pulled chunk by chunk; it uses no thread while idle.
 ///
 /// While the stream has no data, the connection is suspended. The daemon (libmicrohttpd) does not
 /// poll it, so a `DisconnectWatcher` reports when the client disconnects.

@@ -1,10 +1,8 @@
-// An HTTP/1.1 server built on libmicrohttpd: one thread for all connections, handlers in tasks.
-
 internal import CMicroHTTPD
 internal import Glibc
 internal import Synchronization
 
-/// An HTTP server that runs until ``stop()``.
+/// An HTTP/1.1 server on libmicrohttpd, with one thread for all connections; runs until ``stop()``.
 ///
 /// A connection uses no thread or CPU time while its handler runs or its stream is idle. With a
 /// ``CertificateSource`` the server speaks only HTTPS, and without one plain HTTP.
@@ -52,8 +50,7 @@ package final class HTTPServer: Sendable {
         stop()
     }
 
-    /// Stops accepting connections, ends every streamed response, and waits for requests in
-    /// progress.
+    /// Stops accepting connections, ends every streamed response, and waits for running requests.
     ///
     /// Blocks for at most `stopGrace`, then cuts off what is left. Call it from a thread that may
     /// block, so that handlers still have a thread to finish on. Later calls do nothing.

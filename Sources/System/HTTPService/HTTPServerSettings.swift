@@ -1,8 +1,6 @@
-// A server's listening address and its limits on clients.
-
 internal import Glibc
 
-/// The settings of one server.
+/// A server's listening address and its limits on clients.
 package struct HTTPServerSettings: Equatable, Sendable {
     /// A numeric address or a host name; `::` and `0.0.0.0` mean every address of their kind.
     package var address = "127.0.0.1"
@@ -14,8 +12,7 @@ package struct HTTPServerSettings: Equatable, Sendable {
     package var maximumHeader = 32 << 10
     /// The connection limit: 4,096, or three quarters of `ulimit -n` if that is less.
     ///
-    /// Near the limit, idle connections are closed. If none is idle, new ones wait in the kernel's
-    /// queue.
+    /// Near the limit, idle connections are closed; without any, new ones queue in the kernel.
     package var maximumConnections = min(4_096, max(16, sysconf(Int32(_SC_OPEN_MAX)) / 4 * 3))
     /// How long an idle connection stays open; one whose request is being handled is not idle.
     package var idleTimeout = Duration.seconds(60)

@@ -1,5 +1,3 @@
-// Why a server cannot start.
-
 /// The reason that a server cannot listen.
 package enum HTTPServiceError: Error, Equatable, Sendable {
     case portTaken(address: String, port: Int)

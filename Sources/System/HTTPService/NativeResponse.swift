@@ -1,8 +1,6 @@
-// A thin, owning wrapper over `MHD_Response *`.
-
 internal import CMicroHTTPD
 
-/// A response for the daemon (libmicrohttpd), released when the value is destroyed.
+/// An `MHD_Response *` for the daemon (libmicrohttpd), released when the value is destroyed.
 ///
 /// The daemon keeps its own reference to what is queued.
 @safe

@@ -1,9 +1,6 @@
-// Rejects requests with ambiguous framing.
-
-/// Detects headers that a proxy and a server could interpret differently.
+/// Detects ambiguous framing: headers that a proxy and a server could interpret differently.
 enum RequestFraming {
-    /// Describes what is wrong with the headers and what to send instead, or returns `nil` if
-    /// valid.
+    /// Describes what is wrong with the headers and what to send instead; `nil` if they are valid.
     ///
     /// - SeeAlso: RFC 9112, sections 3.2, 6.1 and 6.3; RFC 9110, section 8.6.
     static func validationError(

@@ -1,10 +1,8 @@
-// The state that all requests of one server share.
-
 internal import Dispatch
 internal import Synchronization
 internal import Vocabulary
 
-/// The running requests, each an ``Exchange``, and whether new ones are still accepted.
+/// What all requests of one server share: the running ones, and whether new ones are accepted.
 final class Service: Sendable {
     typealias Handler = @Sendable (HTTPRequest) async -> HTTPResponse
 

@@ -1,8 +1,6 @@
-// A statement's parameter values, in memory that the driver may read until the statement ends.
-
 internal import CODBC
 
-/// Parameter values at stable addresses, freed when the object is destroyed.
+/// Parameter values at stable addresses, which the driver may read until the object is destroyed.
 @safe
 final class BoundParameters {
     private let units: UnsafeMutableBufferPointer<SQLWCHAR>

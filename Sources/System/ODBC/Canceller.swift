@@ -1,5 +1,3 @@
-// Cancelling a statement from another thread.
-
 internal import CODBC
 internal import Synchronization
 

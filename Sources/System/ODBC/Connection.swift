@@ -1,8 +1,6 @@
-// A thin, owning wrapper over one ODBC connection.
-
 internal import CODBC
 
-/// One connection to one database, closed when the object is destroyed.
+/// One ODBC connection to one database, closed when the object is destroyed.
 ///
 /// Any call may block in the driver indefinitely; ``Canceller`` cancels a statement from another
 /// thread. Not `Sendable`: confine it to the thread that opened it. Nothing is committed without

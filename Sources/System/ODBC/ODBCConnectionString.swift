@@ -1,5 +1,3 @@
-// ODBC connection strings.
-
 /// A connection string and the password that completes it; its description has no password.
 package struct ODBCConnectionString: Equatable, Sendable, CustomStringConvertible {
     package let description: String

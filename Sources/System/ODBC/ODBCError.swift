@@ -1,6 +1,4 @@
-// Errors from a database, its driver or the driver manager.
-
-/// Why a call through ODBC failed.
+/// Why a call through ODBC failed, in the database, its driver or the driver manager.
 package struct ODBCError: Error, Equatable, Sendable {
     /// One diagnostic record, in the order in which ODBC ranks them.
     package struct Record: Equatable, Sendable {

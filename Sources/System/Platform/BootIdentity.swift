@@ -1,6 +1,4 @@
-// Which boot of the machine this is.
-
-/// The kernel's boot id; if it has changed, every earlier process is gone.
+/// Identifies this boot of the machine; if the id has changed, every earlier process is gone.
 package enum BootIdentity {
     /// `/proc/sys/kernel/random/boot_id`, or empty where it cannot be read.
     package static var current: String {

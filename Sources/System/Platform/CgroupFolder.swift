@@ -1,16 +1,15 @@
-// A run's own cgroup (version 2), which its processes do not leave and which is killed as a whole.
-
 internal import Glibc
 internal import Vocabulary
 
-/// One cgroup directory; every process in it or its descendants belongs to the run.
+/// A run's own cgroup (version 2), which its processes do not leave and which is killed as a whole.
+///
+/// Every process in it or its descendants belongs to the run.
 ///
 /// - SeeAlso: <https://docs.kernel.org/admin-guide/cgroup-v2.html>
 package struct CgroupFolder: Equatable, Sendable {
     package let path: String
 
-    /// Refers to a cgroup that exists, or that ``CgroupRoot/makeFolder(named:limits:)`` will
-    /// create.
+    /// Refers to a cgroup that exists, or that ``CgroupRoot/makeFolder(named:limits:)`` creates.
     package init(path: String) {
         self.path = path
     }

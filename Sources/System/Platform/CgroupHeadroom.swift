@@ -1,9 +1,7 @@
-// Whether the cgroups of this process leave room for another task.
-
 internal import Synchronization
 internal import Vocabulary
 
-/// Reads the limits that a service manager or a container has put on this process.
+/// Whether the limits that a service manager or a container has set leave room for another task.
 ///
 /// Near such a limit a task can still be started, but then fails to fork or is killed.
 package enum CgroupHeadroom {

@@ -1,5 +1,3 @@
-// The cgroup under which this process may create cgroups, if any.
-
 internal import CLinux
 internal import Glibc
 package import Vocabulary
@@ -110,8 +108,7 @@ package struct CgroupRoot: Equatable, Sendable {
 
     /// Like ``init(named:_:)``, but with a name that is unique to `folder`.
     ///
-    /// Anything already in the cgroup therefore comes from a previous process that used the same
-    /// folder.
+    /// Anything already in the cgroup therefore comes from an earlier process with the same folder.
     package init(
         named name: String,
         of folder: String,
@@ -165,8 +162,7 @@ package struct CgroupRoot: Equatable, Sendable {
         return folder
     }
 
-    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes
-    /// `folder`.
+    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes it.
     package func release(_ folder: CgroupFolder) {
         // Processes forked meanwhile are caught by the next iteration.
         for _ in 0..<100 {

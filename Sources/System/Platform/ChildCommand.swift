@@ -1,11 +1,8 @@
-// The description of a child process to start.
-
 package import Vocabulary
 
-/// A program and the settings to start it with.
+/// A program and the settings to start it with as a child process.
 ///
-/// Identity, limits, niceness, umask and directory are inherited when `nil`. Nothing else is
-/// inherited.
+/// Only identity, limits, niceness, umask and directory are inherited, each when it is `nil`.
 package struct ChildCommand: Equatable, Sendable {
     /// An absolute path; `PATH` is not searched.
     package var program: String
@@ -13,7 +10,7 @@ package struct ChildCommand: Equatable, Sendable {
     package var arguments: [String]
     /// The whole environment.
     package var environment: [String: String]
-    /// The working directory, or `nil` to inherit it.
+    /// The working directory.
     package var directory: String?
     /// The bytes for standard input, or `nil` for `/dev/null`.
     package var input: [UInt8]?
@@ -30,8 +27,7 @@ package struct ChildCommand: Equatable, Sendable {
     package var cgroup: CgroupFolder?
     /// The mark that identifies the child and its descendants, even those that leave its session.
     package var marker: ProcessMarker?
-    /// Whether to stop the child and its descendants from gaining privileges through setuid
-    /// programs.
+    /// Whether the child and its descendants are kept from gaining privileges by setuid programs.
     package var isWithoutNewPrivileges = false
     /// Whether the child gets KILL when the thread that started it ends for any reason.
     package var diesWithParentThread = false

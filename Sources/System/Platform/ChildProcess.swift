@@ -146,9 +146,7 @@ package final class ChildProcess: Sendable {
     ///
     /// A process forked meanwhile may be missed, so repeat the call until ``isTreeGone(in:)``.
     ///
-    /// - Parameters:
-    ///   - signal: The signal to send.
-    ///   - snapshot: A snapshot from this loop iteration, used only if there is no cgroup.
+    /// `snapshot` must be from this loop iteration, and is used only if there is no cgroup.
     package func endTree(_ signal: EndSignal, in snapshot: ProcessSnapshot = ProcessSnapshot()) {
         let members: [ProcessEntry]? = state.withLock { state in
             guard !state.isReleased else { return nil }

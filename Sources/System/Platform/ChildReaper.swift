@@ -1,5 +1,3 @@
-// Orphans become children of this process, and are not left as zombies.
-
 internal import CLinux
 internal import Glibc
 
@@ -22,8 +20,7 @@ package enum ChildReaper {
 
     /// Reaps every exited child that is not in `leaders`.
     ///
-    /// Use it only in a process that tracks every child it starts, since other exit statuses are
-    /// lost.
+    /// Other exit statuses are lost, so use it only in a process that tracks every child it starts.
     ///
     /// - Parameters:
     ///   - snapshot: A snapshot taken after the last leader was started.

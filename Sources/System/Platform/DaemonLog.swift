@@ -1,8 +1,6 @@
-// A daemon's log for its operator: one line per event, on standard error.
-
 internal import Vocabulary
 
-/// Writes the daemon's own log in logfmt; the output of runs never goes here.
+/// Writes the daemon's own log to standard error in logfmt; the output of runs never goes here.
 ///
 /// Event names are stable words such as `run.started`; fields are `key=value`. Logging never
 /// waits: see ``LogQueue``.
@@ -23,9 +21,7 @@ package struct DaemonLog: Sendable {
     package let minimumLevel: Level
     private let name: String
 
-    /// - Parameters:
-    ///   - name: The name of the node or master that is logging.
-    ///   - minimumLevel: Lines below this level are dropped.
+    /// Creates the log of the node or master `name`, which drops lines below `minimumLevel`.
     package init(name: String, minimumLevel: Level = .info) {
         self.name = name
         self.minimumLevel = minimumLevel

@@ -40,8 +40,7 @@ package final class DatagramBuffer {
         return count == 0 || errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
     }
 
-    /// The datagram at index `index` of the last batch, or `nil` if its sender is not an IP
-    /// address.
+    /// The datagram at `index` of the last batch, or `nil` if its sender is not an IP address.
     package func datagram(_ index: Int) -> (bytes: [UInt8], from: SocketAddress)? {
         let start = index * maxLength
         let end = start + min(maxLength, Int(found[index].length))

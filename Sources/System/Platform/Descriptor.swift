@@ -1,9 +1,7 @@
-// Blocking operations on file descriptors, which continue after a signal.
-
 internal import CLinux
 internal import Glibc
 
-/// Opens, reads and writes files by descriptor.
+/// Opens, reads and writes files by descriptor; the calls block, and continue after a signal.
 enum Descriptor {
     /// Opens `path`; a file that `flags` create is readable only by its owner.
     static func open(_ path: String, _ flags: Int32) throws(SystemError) -> Int32 {

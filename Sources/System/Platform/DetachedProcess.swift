@@ -1,9 +1,7 @@
-// Starts a second copy of this program, which outlives the first.
-
 internal import CLinux
 internal import Glibc
 
-/// A second copy of this program, with other arguments and in its own session.
+/// A second copy of this program, with other arguments and its own session, that can outlive it.
 ///
 /// It keeps the environment, the standard output and the standard error of this process, and no
 /// other descriptor. Its ``OpenFileLimit`` is the one that this process was started with.
@@ -13,11 +11,8 @@ package final class DetachedProcess: Sendable {
 
     /// Starts the process; call this on the loop's thread.
     ///
-    /// - Parameters:
-    ///   - arguments: The arguments, beginning with the process name.
-    ///   - loop: The loop that watches the process.
-    ///   - ended: Called once on the loop, if the new process exits before this one.
-    /// - Throws: ``SystemError`` if it could not be started.
+    /// `arguments` begin with the process name. `ended` is called once on `loop`, if the new
+    /// process exits before this one.
     package init(
         arguments: [String],
         on loop: EventLoop,

@@ -1,5 +1,3 @@
-// Threads for work that unavoidably blocks.
-
 internal import CLinux
 internal import Glibc
 

@@ -1,5 +1,3 @@
-// Free disk space, and the reserve that task output may not use.
-
 internal import CLinux
 internal import Glibc
 
@@ -33,8 +31,7 @@ package enum DiskSpace {
         return (size(status.f_bavail), size(status.f_blocks))
     }
 
-    /// The size of the write-ahead log that the SQLite database at `path` will later copy into
-    /// itself.
+    /// The size of the write-ahead log that the SQLite database at `path` will copy into itself.
     package static func pendingBytes(by path: String) -> Int64 {
         FileSystemKind.size(of: path + "-wal") ?? 0
     }

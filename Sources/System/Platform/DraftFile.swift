@@ -1,9 +1,7 @@
-// Writing a file of any size that appears at its path only once it is complete.
-
 internal import CLinux
 internal import Glibc
 
-/// A temporary file next to its destination, readable only by its owner.
+/// A file that appears at its path only once it is complete, and that only its owner can read.
 ///
 /// An unpublished draft is deleted when this object is destroyed.
 package final class DraftFile {
@@ -13,8 +11,7 @@ package final class DraftFile {
 
     /// Creates a draft of the file at `path`.
     ///
-    /// - Throws: ``SystemError``, including when `path` is a link, device or folder, which would be
-    ///   lost.
+    /// - Throws: ``SystemError``, also if `path` is a link, device or folder, which would be lost.
     package init(for path: String) throws(SystemError) {
         var status = stat()
         if unsafe lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {

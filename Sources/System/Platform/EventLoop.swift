@@ -1,5 +1,3 @@
-// One thread, one epoll set, one queue of jobs: an executor for actors.
-
 internal import CLinux
 internal import Glibc
 internal import Synchronization
@@ -55,8 +53,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     private let epoll: Int32
     private let wakeup: Int32
     private let alarm: Int32
-    /// The loop's thread, or `nil` once it has ended; `isJoined` means that a caller waits for its
-    /// end.
+    /// The loop's thread, or `nil` once it has ended; `isJoined` if a caller waits for its end.
     private let thread = Mutex<(id: pthread_t, isJoined: Bool)?>(nil)
 
     /// - Parameter name: The thread's name; the kernel keeps 15 bytes of it.
@@ -122,8 +119,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         let isNeeded = state.withLock { state in
             let index = state.timers.partitioningIndex { $0.due <= due }
             state.timers.insert(Timer(due: due, callback: callback), at: index)
-            // Wake the thread only for a new earliest timer; later ones fire after its alarm
-            // anyway.
+            // Only a new earliest timer wakes the thread; later ones fire after its alarm anyway.
             return index == state.timers.count - 1 && state.markAwake()
         }
         wake(if: isNeeded)

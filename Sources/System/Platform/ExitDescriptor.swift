@@ -1,5 +1,3 @@
-// Learning that a child has exited, also on kernels that have no pidfd.
-
 internal import CLinux
 internal import Glibc
 

@@ -1,5 +1,3 @@
-// An exclusive file lock that waits in the kernel's queue, with a timeout.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
@@ -79,8 +77,7 @@ package final class FileLock {
 
     /// Whether any process holds a lock on the file at `path`; `nil` if there is no such file.
     ///
-    /// Probes with a shared lock, so that concurrent probes do not mistake each other for the
-    /// holder.
+    /// Probes with a shared lock, so that concurrent probes do not take each other for the holder.
     package static func isHeld(path: String) throws(SystemError) -> Bool? {
         let descriptor = unsafe clinux_open(path, O_RDWR, 0)
         if descriptor < 0, errno == ENOENT { return nil }

@@ -1,9 +1,7 @@
-// Settings that are read again at each use, so that credentials can change without a restart.
-
 internal import Synchronization
 internal import Vocabulary
 
-/// A setting that is either given directly or comes from a file.
+/// A setting given directly, or read from a file at each use so that a change needs no restart.
 package final class FileSetting<Value: Sendable>: Sendable {
     /// The value at the start.
     package let initial: Value

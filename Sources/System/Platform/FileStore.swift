@@ -1,10 +1,8 @@
-// Reading small files whole, and replacing them atomically.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// Reads and replaces small files.
+/// Reads small files whole, and replaces them atomically.
 package enum FileStore {
     /// Reads the file at `path`, and throws if it is larger than `limit`.
     package static func read(

@@ -1,9 +1,7 @@
-// Detects network file systems, on which file locks are unreliable.
-
 internal import CLinux
 internal import Glibc
 
-/// Tells network file systems from local ones, and measures single files.
+/// Detects network file systems, on which file locks are unreliable, and measures single files.
 package enum FileSystemKind {
     /// The `statfs(2)` magic numbers of file systems whose locks or shared memory do not reach all
     /// clients.

@@ -5,8 +5,7 @@ internal import Glibc
 internal import Vocabulary
 
 extension HostUser {
-    /// Runs `work` on this thread with this user's file permissions, so the user owns what it
-    /// creates.
+    /// Runs `work` on this thread with this user's file permissions; the user owns what it creates.
     ///
     /// This needs the privilege to change user, but not those to change file owners or override
     /// modes. The kernel writes no core dump for a process that has done this for another user.

@@ -1,5 +1,3 @@
-// Looking up this host's users through its name service.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary

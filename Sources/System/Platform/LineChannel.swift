@@ -1,10 +1,8 @@
-// Sends and receives newline-delimited messages over one stream socket.
-
 internal import Glibc
 internal import Synchronization
 internal import Vocabulary
 
-/// A connection that carries lines, on the thread of a loop.
+/// A stream socket that carries newline-delimited messages, on the thread of a loop.
 ///
 /// Nothing is lost while it is open: data that the peer is not ready for is buffered in memory.
 package final class LineChannel: Sendable {
@@ -153,8 +151,7 @@ package final class LineChannel: Sendable {
     private func block() {
         guard let watch = ifSuccessful({ try WriteWatch(of: socket) }) else { return end() }
         state.withLock { state in
-            // Compact only once half is sent, or the rest would be moved each time the socket
-            // fills.
+            // Compact only once half is sent, or the rest would move each time the socket fills.
             if state.sent >= state.unsent.count / 2 {
                 state.unsent.removeFirst(state.sent)
                 state.sent = 0

@@ -1,8 +1,6 @@
-// A file of any size, read a line at a time.
-
 internal import Glibc
 
-/// Reads the lines of one file any number of times, even if it is replaced meanwhile.
+/// Reads a file of any size line by line, any number of times, even if it is replaced meanwhile.
 package final class LineFile {
     private let path: String
     /// The open file; `nil` for standard input.

@@ -1,9 +1,7 @@
-// An append-only file of lines for use after a restart.
-
 internal import CLinux
 internal import Glibc
 
-/// A single-writer journal that survives a process crash, but not necessarily a power failure.
+/// A single-writer, append-only file of lines that survives a crash, but maybe not a power failure.
 ///
 /// Nothing is synced to disk. A crash or a full disk during a write may leave a partial line, so
 /// every entry starts on a new line.

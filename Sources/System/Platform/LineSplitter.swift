@@ -1,6 +1,4 @@
-// Splits a stream of bytes into lines, even if a line spans several chunks.
-
-/// Finds the lines of a stream, and looks at each byte once.
+/// Splits a stream into lines, which may span several chunks, and looks at each byte once.
 package struct LineSplitter: Sendable {
     /// The incomplete last line received so far.
     package private(set) var rest: [UInt8] = []

@@ -1,10 +1,8 @@
-// The lines of a daemon's log on their way to a reader that may have stopped reading.
-
 internal import Glibc
 internal import Synchronization
 internal import Vocabulary
 
-/// Writes lines on another thread, and drops those that exceed its buffer.
+/// Writes a daemon's log on another thread, and drops lines that a slow reader leaves no room for.
 package final class LogQueue: Sendable {
     private struct State {
         var lines: [[UInt8]] = []

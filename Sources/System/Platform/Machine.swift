@@ -1,5 +1,3 @@
-// The host name, the process id, and the clock's synchronization state.
-
 internal import CLinux
 internal import Glibc
 

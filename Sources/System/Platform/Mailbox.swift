@@ -1,5 +1,3 @@
-// A queue between threads that wakes no thread but its reader's.
-
 internal import Synchronization
 
 /// Takes items from any thread, and hands them to one reader in order.
@@ -55,8 +53,7 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
             if !Task.isCancelled, let item = mailbox.state.withLock({ $0.takeItem() }) {
                 return item
             }
-            // A continuation resumes outside any actor, so without this it would run on the shared
-            // pool.
+            // A continuation resumes outside any actor, and would otherwise run on the shared pool.
             return await withTaskExecutorPreference(EventLoop.current?.tasks) {
                 await wait(isolation: isolation)
             }

@@ -1,10 +1,8 @@
-// How many files this process may have open.
-
 internal import CLinux
 internal import Glibc
 internal import Synchronization
 
-/// The soft limit of `ulimit -n`.
+/// How many files this process may have open: the soft limit of `ulimit -n`.
 ///
 /// It is often 1,024, for the sake of programs that use select(2). A member needs more, and a task
 /// may be such a program.

@@ -75,8 +75,7 @@ extension OpenFolder {
         return ifSuccessful { try OpenFolder(name, in: descriptor, shownAs: shown) }
     }
 
-    /// Opens `..`, and throws if it is not the expected folder because this one was moved
-    /// meanwhile.
+    /// Opens `..`, and throws if it is not the expected folder because this one has been moved.
     private func parent(expecting expected: stat?) throws(SystemError) -> OpenFolder {
         let parent = try OpenFolder(Name("..".utf8CString), in: descriptor, shownAs: path)
         guard let found = parent.status, found.st_ino == expected?.st_ino,

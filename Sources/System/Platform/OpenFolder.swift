@@ -1,10 +1,8 @@
-// Safe operations in a folder that another process may change concurrently.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// A folder that is held open, so that no operation in it follows a link.
+/// A folder that is held open, so that no link is followed even if another process changes it.
 package final class OpenFolder {
     /// A raw, NUL-terminated file name, which need not be UTF-8.
     typealias Name = [CChar]

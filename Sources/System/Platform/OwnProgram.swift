@@ -1,5 +1,3 @@
-// Where this program is, and how it starts itself again.
-
 /// The running program, installed or in the folder that `packaging/dist` makes.
 ///
 /// That folder brings its own loader. `bin/NAME` starts `lib/NAME`, a copy of the loader, which

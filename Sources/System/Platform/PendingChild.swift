@@ -1,10 +1,8 @@
-// A child that another thread is starting.
-
 internal import CLinux
 internal import Glibc
 internal import Synchronization
 
-/// Lets any thread prevent a start, or end a child that hangs before it has loaded its program.
+/// Lets any thread cancel a child that another is starting, or end one that hangs while loading.
 // Guarded by `phase`, and by the atomic accesses of `clinux_spawn` and `clinux_announced`.
 @safe package final class PendingChild: @unchecked Sendable {
     private enum Phase { case expected, begun, cancelled }

@@ -1,8 +1,6 @@
-// A mark that identifies a process and all its descendants, even those that detach.
-
 internal import CLinux
 
-/// A number that a task's processes pass on to their children.
+/// A number that identifies a task's processes and all their descendants, even those that detach.
 ///
 /// Processes easily drop their environment, session and parent, but always inherit hard limits. So
 /// the mark is stored in RLIMIT_RTTIME, which limits how long a real-time process may run without

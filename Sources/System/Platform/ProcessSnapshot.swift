@@ -1,5 +1,3 @@
-// A snapshot of all processes, shared by all queries in one loop iteration.
-
 internal import Glibc
 
 /// The processes at one moment, indexed for queries about process trees.
@@ -92,8 +90,7 @@ package final class ProcessSnapshot {
         return found.values.sorted { $0.processID < $1.processID }
     }
 
-    /// Whether the snapshot includes the reaper itself; if not, it cannot prove that any process
-    /// exited.
+    /// Whether the snapshot includes the reaper; if not, it cannot prove that any process exited.
     package var isComplete: Bool { entry(reaper) != nil }
 
     /// The possible orphans that have `marker`, which may include the task's main process.

@@ -1,9 +1,7 @@
-// Tracks all processes of one run, including those that have detached.
-
 internal import CLinux
 internal import Glibc
 
-/// A session leader with its session and all its descendants.
+/// All processes of one run: a session leader, its session and its descendants, even detached ones.
 ///
 /// A process is a member if it is in the leader's session, is a member's child, is an orphan with
 /// the run's mark, or was a member before. The first two rules cover ordinary programs, and the

@@ -1,5 +1,3 @@
-// The environment that this process was started with.
-
 internal import Glibc
 
 /// Reads this process's environment.
@@ -9,7 +7,6 @@ package enum ProcessVariables {
         unsafe getenv(name).map { unsafe String(cString: $0) }
     }
 
-    /// All variables by name.
     package static var all: [String: String] {
         var variables: [String: String] = [:]
         var entry = unsafe environ

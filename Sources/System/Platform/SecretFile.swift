@@ -1,5 +1,3 @@
-// Reading files that hold one secret each, with safety checks.
-
 internal import CLinux
 internal import Glibc
 
@@ -53,8 +51,7 @@ package enum SecretFile {
         }
         guard status.st_mode & S_IFMT == S_IFREG else { throw .notAFile }
         guard status.st_mode & 0o006 == 0 else { throw .openToAll(status.st_mode & 0o7777) }
-        // Leave room for the byte order mark, the newline, and one byte to detect an oversized
-        // file.
+        // Leave room for the byte order mark, the newline, and a byte that shows an oversized file.
         guard let bytes = Descriptor.read(descriptor, upTo: byteLimit + 6) else {
             throw .unreadable(.last(while: "read \(path)"))
         }

@@ -1,5 +1,3 @@
-// Detecting systemd, and sending it readiness and watchdog notifications.
-
 internal import CLinux
 internal import Glibc
 

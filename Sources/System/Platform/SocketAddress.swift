@@ -1,5 +1,3 @@
-// Numeric IP socket addresses.
-
 internal import Glibc
 
 /// An IPv4 or IPv6 address with a port, written `192.0.2.1:7946` or `[2001:db8::1]:7946`.

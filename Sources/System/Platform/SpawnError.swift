@@ -1,10 +1,8 @@
-// Why a child could not be started, as a sentence that says what to do.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// Why a child could not be started; nothing has run then.
+/// Why a child could not be started, described with what to do; nothing has run then.
 package enum SpawnError: Error, Equatable, Sendable {
     case noSuchProgram(String)
     case notExecutable(String)

@@ -1,9 +1,7 @@
-// Delivers SIGTERM and SIGINT as an asynchronous stream.
-
 internal import CLinux
 internal import Glibc
 
-/// Turns the signals that end a daemon into a stream.
+/// Turns the signals that end a daemon, SIGTERM and SIGINT, into a stream.
 ///
 /// It uses handlers rather than `signalfd(2)`, because the concurrency runtime starts threads
 /// before `main`, and a signal blocked on this thread would still kill the process on those.

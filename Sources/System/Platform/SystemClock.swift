@@ -1,10 +1,8 @@
-// The only place that reads the machine's clocks.
-
 internal import CLinux
 internal import Glibc
 package import Vocabulary
 
-/// Reads the machine's clocks.
+/// The only place that reads the machine's clocks.
 package enum SystemClock {
     /// `CLOCK_BOOTTIME`: counts suspended time.
     package static var monotonic: MonotonicInstant {
@@ -16,8 +14,7 @@ package enum SystemClock {
         Instant(unixMilliseconds: read(CLOCK_REALTIME).milliseconds)
     }
 
-    /// The time until the wall clock reaches `instant`, to the nanosecond; negative if it has
-    /// passed.
+    /// The time until the wall clock reaches `instant`, to the nanosecond; negative once past.
     package static func time(until instant: Instant) -> Duration {
         .milliseconds(instant.unixMilliseconds) - read(CLOCK_REALTIME)
     }

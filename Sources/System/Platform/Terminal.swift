@@ -1,9 +1,7 @@
-// A command's three standard streams, and the terminal behind them.
-
 internal import CLinux
 internal import Glibc
 
-/// The standard streams of this process.
+/// The standard streams of this process, and the terminal behind them.
 package enum Terminal {
     package enum Stream: Int32, Sendable {
         case input = 0
@@ -11,8 +9,7 @@ package enum Terminal {
         case errors = 2
     }
 
-    /// The length in bytes at which a terminal truncates a typed line, newline included;
-    /// termios(3).
+    /// The bytes after which a terminal truncates a typed line, newline included; termios(3).
     package static let lineBytes = 4_096
 
     package static func isTerminal(_ stream: Stream) -> Bool {

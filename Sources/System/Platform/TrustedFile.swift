@@ -1,5 +1,3 @@
-// Reading a file together with its owner and mode, which show who could have written it.
-
 internal import CLinux
 internal import Glibc
 

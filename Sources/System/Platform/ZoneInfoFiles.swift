@@ -1,5 +1,3 @@
-// Where the time zone database is.
-
 internal import Glibc
 internal import Vocabulary
 
@@ -7,8 +5,7 @@ internal import Vocabulary
 package enum ZoneInfoFiles {
     private static let systemFolder = "/usr/share/zoneinfo"
 
-    /// The host's zone folder, which its updates keep current, or Rota's bundled copy if it has
-    /// none.
+    /// The host's zone folder, which its updates keep current, or else Rota's bundled copy.
     private static var folder: String {
         guard let own = OwnProgram.folder, !FileStore.exists(systemFolder + "/Europe/Berlin") else {
             return systemFolder

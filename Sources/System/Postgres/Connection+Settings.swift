@@ -4,13 +4,11 @@ internal import CPostgres
 
 /// How statements are sent when each transaction may get another server process.
 struct Pooling {
-    /// The statement after each BEGIN that applies the settings, and fails if the server has
-    /// changed.
+    /// The statement after each BEGIN that applies the settings, and fails on a changed server.
     let preamble: Step
     /// Whether the pooler prepares our statements on whichever process it chooses.
     let tracksStatements: Bool
-    /// An SQL comment naming the schema, since such a pooler shares plans between identical
-    /// statements.
+    /// An SQL comment naming the schema, since such a pooler shares plans among equal statements.
     let comment: String
 }
 

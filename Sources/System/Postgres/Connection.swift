@@ -1,10 +1,8 @@
-// A thin, owning wrapper over `PGconn *`: opening, closing, and waiting for its socket.
-
 internal import CPostgres
 internal import Glibc
 internal import Vocabulary
 
-/// One connection to one PostgreSQL server, closed when the object is destroyed.
+/// One connection (`PGconn *`) to one PostgreSQL server, closed when the object is destroyed.
 ///
 /// Every call has a deadline of its own and blocks its thread for no longer than that. Once a call
 /// has thrown anything but ``PostgresError/Kind/refused``, the connection is closed and every later
@@ -33,10 +31,8 @@ package final class Connection {
     /// libpq can try each host and address by itself, but its asynchronous API has no per-host
     /// timeout, and its other API blocks.
     ///
-    /// - Parameters:
-    ///   - address: The hosts and credentials.
-    ///   - hostTimeout: The timeout per host, unless `address` sets one.
-    ///   - deadline: The deadline for all attempts.
+    /// `hostTimeout` applies to each host unless `address` sets one, and `deadline` to them all.
+    ///
     /// - Throws: The hosts' failures, with the code of the most informative one.
     package init(
         to address: ServerAddress,

@@ -40,8 +40,7 @@ package final class ConnectionPool: Sendable {
         var generation = 0
         var isListening = false
         var isTrimScheduled = false
-        /// A reduced connection limit, which holds for a while after a connection could not be
-        /// opened.
+        /// A lower connection limit, which holds for a while after one could not be opened.
         var shortage: (limit: Int, until: Connection.Deadline)?
     }
 
@@ -216,8 +215,7 @@ package final class ConnectionPool: Sendable {
 
 /// Waits for notifications; it is called under the pool's lock, and so must not call the pool.
 package protocol NotificationListener: Sendable {
-    /// Arranges for ``ConnectionPool/readNotifications()`` to be called whenever `socket` is
-    /// readable.
+    /// Has ``ConnectionPool/readNotifications()`` called whenever `socket` is readable.
     func watch(_ socket: Int32)
     func unwatch(_ socket: Int32)
     /// Reports that a notification arrived, or may have been missed because its connection closed.

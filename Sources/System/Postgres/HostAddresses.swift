@@ -5,8 +5,7 @@ internal import Glibc
 internal import Vocabulary
 
 extension ServerAddress.Host {
-    /// Returns a copy of the host for each of its addresses, or `nil` if there is nothing to look
-    /// up.
+    /// Returns a copy of the host for each of its addresses; `nil` if there is nothing to look up.
     ///
     /// The name is kept for certificates and password files. A host that cannot be resolved in time
     /// is returned without an address, so that libpq reports the error.

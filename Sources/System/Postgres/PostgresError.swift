@@ -7,8 +7,7 @@ package struct PostgresError: Error, Equatable, Sendable {
         case refused
         /// The connection is missing or was lost; work in progress may have been applied.
         case lost
-        /// The deadline passed and the connection was closed; work in progress may still be
-        /// applied.
+        /// The deadline passed and the connection was closed; work in progress may yet be applied.
         case timedOut
         /// The connection string is invalid, or cannot work with this server.
         case misconfigured

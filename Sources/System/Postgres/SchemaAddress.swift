@@ -1,5 +1,3 @@
-// Which server, database and schema a `postgres://` setting names.
-
 internal import Vocabulary
 
 /// A parsed `postgres://` setting: a libpq URL with `schema=`, `connections=` and `durability=`.
@@ -25,13 +23,11 @@ package struct SchemaAddress: Sendable {
     private let application: String
     private let systemAuthorities: String?
 
-    /// Parses `text`.
+    /// Parses the URL `text`.
     ///
-    /// - Parameters:
-    ///   - text: The URL as configured.
-    ///   - defaultSchema: The default schema.
-    ///   - application: The `application_name` that the server shows for our connections.
-    ///   - systemAuthorities: The file that `sslrootcert=system` stands for.
+    /// `application` is the `application_name` that the server shows for our connections.
+    /// `systemAuthorities` is the file that `sslrootcert=system` stands for.
+    ///
     /// - Throws: ``PostgresError/Kind/misconfigured`` with a suggested fix, and without any part of
     ///   `text` that may be secret.
     package init(

@@ -1,5 +1,3 @@
-// Parsing a connection string into hosts and credentials.
-
 internal import CPostgres
 internal import Vocabulary
 
@@ -44,11 +42,8 @@ package struct ServerAddress: Equatable, Sendable {
     /// Whether the hosts and the database could be parts of a password, and must not be shown.
     private(set) var isAmbiguous = false
 
-    /// Parses `text`, a URL or `key=value` pairs.
+    /// Parses `text`, a URL or `key=value` pairs, whose options override `defaults`.
     ///
-    /// - Parameters:
-    ///   - text: The connection string as configured.
-    ///   - defaults: The options to use unless `text` overrides them.
     /// - Throws: ``PostgresError/Kind/misconfigured``, which does not quote `text`.
     package init(_ text: String, defaults: [String: String] = [:]) throws(PostgresError) {
         if let url = Self.url(text, options: Self.options) {
@@ -156,8 +151,7 @@ package struct ServerAddress: Equatable, Sendable {
             unsafe PQconninfoFree(found)
         }
         guard var option = unsafe found else {
-            // libpq may quote the string with its password, so keep its message only if it does
-            // not.
+            // libpq's message may quote the string with its password; keep it only if it does not.
             let message = unsafe errorText.map { unsafe String(cString: $0) } ?? "out of memory"
             let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
             throw invalid(isSafe ? message.onOneLine : "invalid syntax")

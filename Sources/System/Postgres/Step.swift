@@ -1,5 +1,3 @@
-// A statement with its values.
-
 /// One statement of a round trip, with its values.
 package struct Step: Sendable {
     package let sql: String

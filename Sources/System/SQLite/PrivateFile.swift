@@ -1,5 +1,3 @@
-// Restricts database files to their owner.
-
 internal import Glibc
 
 /// Sets owner-only permissions on a database's files.

@@ -1,5 +1,3 @@
-// What SQLite reported, with the statement it was working on.
-
 /// A failed call into SQLite.
 package struct SQLiteError: Error, Equatable, Sendable {
     /// The extended result code. <https://www.sqlite.org/rescode.html>

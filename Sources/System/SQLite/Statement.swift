@@ -40,8 +40,7 @@ package final class Statement {
         while try step() {}
     }
 
-    /// Runs the statement with the parameters that `values` binds, and returns its first row, if
-    /// any.
+    /// Runs the statement with the parameters that `values` binds; returns its first row, if any.
     package func first<Result>(
         _ values: (inout Binder) -> Void,
         row: (borrowing Row) -> Result

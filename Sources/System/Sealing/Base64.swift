@@ -1,8 +1,6 @@
-// Base64 using libsodium's constant-time implementation.
-
 internal import CSodium
 
-/// Base64 with padding, RFC 4648 section 4.
+/// Base64 with padding, RFC 4648 section 4, by libsodium's constant-time implementation.
 package enum Base64 {
     private static let variant = sodium_base64_VARIANT_ORIGINAL
 

@@ -31,8 +31,7 @@ package enum Hashing {
         return unsafe sodium_memcmp(lhs, rhs, lhs.count) == 0
     }
 
-    /// Derives a separate key for each `purpose`, which reveals neither `key` nor other derived
-    /// keys.
+    /// Derives a key for each `purpose`, which reveals neither `key` nor other derived keys.
     package static func derive(_ key: SecretKey, purpose: String) -> SecretKey {
         SecretKey(exactly: keyedHash([UInt8](purpose.utf8), with: key))
     }

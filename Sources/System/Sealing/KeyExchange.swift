@@ -1,8 +1,6 @@
-// Ephemeral key exchange, which provides forward secrecy.
-
 internal import CSodium
 
-/// One side of a Diffie-Hellman exchange on Curve25519, for one connection only.
+/// One side of a Diffie-Hellman exchange on Curve25519, used once so that it gives forward secrecy.
 ///
 /// - SeeAlso: RFC 7748.
 package struct EphemeralKey: Sendable {

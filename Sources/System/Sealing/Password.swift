@@ -1,8 +1,6 @@
-// Password hashing.
-
 internal import CSodium
 
-/// Argon2id with 64 MiB and two passes, libsodium's parameters for interactive logins.
+/// Password hashing by Argon2id with libsodium's interactive parameters: 64 MiB and two passes.
 ///
 /// Both calls block for about a tenth of a second.
 ///

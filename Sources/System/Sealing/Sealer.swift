@@ -1,8 +1,6 @@
-// Authenticated encryption: without the key, a message cannot be read or changed undetected.
-
 internal import CSodium
 
-/// XChaCha20-Poly1305 as specified in the IETF draft.
+/// Authenticated encryption by XChaCha20-Poly1305, as specified in the IETF draft.
 ///
 /// - SeeAlso: draft-irtf-cfrg-xchacha-03.
 package enum Sealer {
@@ -24,12 +22,9 @@ package enum Sealer {
 
     /// Encrypts and authenticates `plain`, and authenticates `additional`.
     ///
-    /// - Parameters:
-    ///   - plain: The plaintext, of any length including zero.
-    ///   - header: Bytes to put before the ciphertext, in the same array.
-    ///   - nonce: 24 bytes, never used twice with one key; random ones are safe.
-    ///   - additional: Unencrypted data that must not be changed, such as a header.
-    ///   - key: The key for both encryption and decryption.
+    /// `plain` may be empty. `nonce` is 24 bytes, never used twice with one key; random ones are
+    /// safe. `additional` is unencrypted data that must not be changed, such as a header.
+    ///
     /// - Returns: `header`, and a ciphertext 16 bytes longer than `plain`.
     package static func seal(
         _ plain: [UInt8],
@@ -60,8 +55,7 @@ package enum Sealer {
         }
     }
 
-    /// Decrypts `sealed`, or returns `nil` if any of the four arguments does not match the call to
-    /// ``seal``.
+    /// Decrypts `sealed`; `nil` if any of the four arguments does not match the call to ``seal``.
     ///
     /// The input may be untrusted and of any length.
     package static func open(

@@ -1,6 +1,4 @@
-// Errors from parsing a secret key, which never include the key itself.
-
-/// The reason that a string is not a valid secret key.
+/// The reason that a string is not a valid secret key, which never includes the key itself.
 package enum SealingError: Error, Equatable, Sendable {
     case notBase64
     case wrongLength(bytes: Int)

@@ -1,8 +1,6 @@
-// A 32-byte key for encryption and key derivation, which is redacted when printed.
-
 internal import Vocabulary
 
-/// 32 secret bytes.
+/// A 32-byte key for encryption and key derivation, which is redacted when printed.
 package struct SecretKey: Sendable {
     package static let length = 32
 

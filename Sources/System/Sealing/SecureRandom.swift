@@ -1,8 +1,6 @@
-// Cryptographically secure random numbers from the kernel.
-
 internal import CSodium
 
-/// Bytes from the kernel's generator, `getrandom(2)`.
+/// Cryptographically secure random numbers from the kernel's generator, `getrandom(2)`.
 package enum SecureRandom {
     package static func bytes(_ count: Int) -> [UInt8] {
         precondition(count >= 0, "cannot generate \(count) random bytes")

@@ -14,8 +14,7 @@ package struct Vault: Sendable {
         Base64.text(Sealer.box(plain, additional: Array(context.utf8), key: keys[0]))
     }
 
-    /// Decrypts `text`, or returns `nil` if it is from another cluster or `context`, or was
-    /// altered.
+    /// Decrypts `text`; `nil` if it is from another cluster or `context`, or was altered.
     package func open(_ text: String, for context: String) -> [UInt8]? {
         guard let box = Base64.bytes(text) else { return nil }
         let context = Array(context.utf8)

@@ -1,9 +1,7 @@
-// Exports a table as an Excel file, using libxlsxwriter.
-
 internal import CXLSXWriter
 internal import Glibc
 
-/// Writes Office Open XML workbooks.
+/// Writes Excel files (Office Open XML workbooks), using libxlsxwriter.
 package enum Spreadsheet {
     /// The reason that the workbook could not be written, usually the library's message.
     package struct Failure: Error, CustomStringConvertible {
@@ -19,8 +17,7 @@ package enum Spreadsheet {
     ///
     /// - Throws: For a cell of more than 32,767 characters, or without room for temporary files.
     package static func bytes(of rows: [[String]]) throws(Failure) -> [UInt8] {
-        // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that others cannot
-        // open.
+        // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that no one else opens.
         guard let file = unsafe tmpfile() else {
             throw Failure(description: "cannot create a temporary file for the Excel export")
         }

@@ -4,8 +4,6 @@ internal import Synchronization
 package import Vocabulary
 
 /// Runs background loops, and tracks their health and that of store calls.
-///
-/// An activity is one named loop, or one kind of call to the store (the cluster's database).
 package final class ActivityMonitor: Sendable {
     /// The longest delay before retrying a loop pass that failed quickly.
     private static let retryInterval = Duration.seconds(10)
@@ -105,8 +103,7 @@ extension Task<Never, Never> {
 }
 
 extension Sequence {
-    /// Calls `body` for every element, even after it has failed for one; then throws the first
-    /// error.
+    /// Calls `body` for every element, even after a failure, and then throws the first error.
     package func attemptEach<Failure>(
         _ body: (Element) async throws(Failure) -> Void
     ) async throws(Failure) {

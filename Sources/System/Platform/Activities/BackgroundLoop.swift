@@ -1,6 +1,4 @@
-// The names under which background work is monitored.
-
-/// Work that a node or master repeats for as long as it runs.
+/// The monitored work that a node or master repeats for as long as it runs, by its name.
 package enum BackgroundLoop: String, CaseIterable, Sendable {
     case certificates
     case clusterHold = "cluster-hold"

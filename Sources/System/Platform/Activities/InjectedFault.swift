@@ -1,6 +1,4 @@
-// Lets tests of real clusters make a daemon's background loop or database call fail or hang.
-
-/// The failure of an ``Activity`` that a test has asked for.
+/// The failure of an ``Activity`` that a test of a real cluster has asked for.
 ///
 /// `ROTA_TEST_FAULTS` names a folder. A file `NAME.fail` or `NAME.hang` in it takes effect until it
 /// is removed. The activity removes `NAME.unreached`, which tells a test that the activity has
