@@ -1,8 +1,6 @@
-// Stores logs in PostgreSQL, or in the node's own file while that server has too many connections.
-
 internal import Vocabulary
 
-/// Keeps a new log in `local` when `server` grants no connection, and reads from both.
+/// Keeps a new log in the node's own file while PostgreSQL has no connection left; reads from both.
 ///
 /// A log stays in the store in which it was opened. Logs from before the node was given a server
 /// therefore remain readable too, until retention removes them.
@@ -45,8 +43,7 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
         do throws(LogError) {
             try await sink(of: run).open(run, job: job, keep: keep)
-        } catch {
-            guard case .tooManyConnections = error else { throw error }
+        } catch .tooManyConnections {
             try await local.open(run, job: job, keep: keep)
         }
     }
@@ -54,8 +51,7 @@ extension FallbackLogStore: LogSink where Server: LogSink, Local: LogSink {
     func add(_ logs: [WholeLog]) async throws(LogError) {
         do throws(LogError) {
             try await server.add(logs)
-        } catch {
-            guard case .tooManyConnections = error else { throw error }
+        } catch .tooManyConnections {
             try await local.add(logs)
         }
     }

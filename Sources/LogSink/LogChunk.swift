@@ -8,10 +8,6 @@ package struct LogChunk: Equatable, Sendable {
     package let start: Int64
     private(set) var batch = LogBatch()
 
-    init(start: Int64) {
-        self.start = start
-    }
-
     /// Bytes of text, newlines included.
     var size: Int { batch.size }
     package var end: Int64 { start + Int64(size) }
@@ -77,8 +73,7 @@ extension LogChunk {
 }
 
 extension ByteReader {
-    /// Reads a segment's header, and advances `time` from the previous segment's time to this
-    /// one's.
+    /// Reads a segment's header, and advances `time` from the previous segment's to this one's.
     fileprivate mutating func segment(after time: inout Int64) throws -> LogBatch.Segment {
         let header = try unsigned()
         time &+= try number()

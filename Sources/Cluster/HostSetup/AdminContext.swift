@@ -1,11 +1,9 @@
-// Signs the `rota` command of a new master's host in as an administrator.
-
 internal import ClusterAccess
 internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Saves the context (URL, token and CA certificate) with which `rota` reaches the local master.
+/// Saves the context (URL, admin token and CA certificate) for `rota` on a new master's host.
 enum AdminContext {
     static func save(_ token: String, authority: String, for plan: HostPlan) async throws {
         try await save(
@@ -70,10 +68,8 @@ enum AdminContext {
         selecting: Bool
     ) throws {
         let path = folders.contextFile
-        guard
-            var file = FileStore.exists(path)
-                ? ContextFile(try FileStore.read(path)) : ContextFile()
-        else {
+        let found = FileStore.exists(path) ? ContextFile(try FileStore.read(path)) : ContextFile()
+        guard var file = found else {
             throw MemberError("\(path) is not a valid context file. Move or delete it")
         }
         let former = file.current

@@ -1,9 +1,7 @@
-// Adds lines to the host rule, the file in which a host's owner restricts what tasks may do.
-
 internal import Platform
 internal import Vocabulary
 
-/// The text of a host rule; its comments and its other lines are kept.
+/// Adds lines to the host rule, which restricts tasks; its comments and its other lines are kept.
 package struct HostRuleText {
     private let path: String
     package private(set) var text: String
@@ -35,9 +33,8 @@ package struct HostRuleText {
     /// Replaces the file atomically, with its owner and mode.
     package func write() throws {
         let target = FileStore.realPath(path) ?? path
-        let (owner, mode) = (
-            HostUser.owner(of: target) ?? .own, FileStore.mode(of: target) ?? 0o644
-        )
+        let owner = HostUser.owner(of: target) ?? .own
+        let mode = FileStore.mode(of: target) ?? 0o644
         try FileStore.replace(target, with: Array(text.utf8), mode: mode)
         try FileStore.setOwner(target, to: owner.userID, group: owner.groupID, mode: mode)
     }

@@ -1,5 +1,3 @@
-// `rota-master init`: the first host of a new cluster.
-
 internal import Certificates
 internal import ClusterAccess
 package import CommandTable
@@ -11,7 +9,7 @@ package import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Creates a cluster.
+/// `rota-master init`: creates a cluster, with this as its first host.
 package enum InitCommand {
     private static let isolation = Option.flag(
         "isolate-tenants",
@@ -123,8 +121,8 @@ package enum InitCommand {
             Store:\u{20}
             """
         Terminal.write(Array(question.utf8), to: .errors)
-        let answer = String(try TextFileDecoder.read(try Terminal.read(limit: 4_096)).trimmed)
-        return answer.isEmpty ? nil : answer
+        let answer = try TextFileDecoder.read(try Terminal.read(limit: Terminal.lineBytes))
+        return String(answer.trimmed).nonEmpty
     }
 
     /// Rejects a store in use: a second key would split the cluster into two isolated halves.

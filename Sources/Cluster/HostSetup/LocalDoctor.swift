@@ -1,5 +1,3 @@
-// One daemon's part of `rota doctor --local`.
-
 internal import API
 package import CommandTable
 internal import Documents
@@ -10,7 +8,7 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Checks a member from its own host, without a master and whether or not it is running.
+/// A daemon's part of `rota doctor --local`: checks it without a master, whether or not it runs.
 ///
 /// The daemon's own binary runs the checks, so settings are validated exactly as at startup.
 package enum LocalDoctor {
@@ -94,12 +92,9 @@ package enum LocalDoctor {
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = MemberAddress.local(of: settings, boundPort: Int(port))
         var results = [CheckResult.ok(.settings, "the settings are valid")]
-        results += try StoreSetting(settings.storeURL).ignoredOptions.map {
-            .warn(
-                .settings,
-                $0,
-                fix: "edit the store's URL, then systemctl restart \(program.name)"
-            )
+        results += try StoreSetting(settings.storeURL).ignoredOptions.map { problem in
+            let fix = "edit the store's URL, then systemctl restart \(program.name)"
+            return .warn(.settings, problem, fix: fix)
         }
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen

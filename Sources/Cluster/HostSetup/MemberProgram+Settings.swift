@@ -119,22 +119,19 @@ extension MemberProgram {
     /// The flags that may also appear in the daemon's settings file.
     package var settings: [Option] { options.filter { $0 != MemberOptions.configOption } }
 
-    /// Returns the settings file that `invocation` names, or else this host's default, if it
-    /// exists.
+    /// The settings file that `invocation` names, or else this host's default, if that exists.
     ///
     /// The default file is not used if the command line gives the store or the data folder.
     package func settingsPath(for invocation: Invocation) -> String? {
         if let path = invocation.text("config") { return path }
         guard !["store", "store-file", "data"].contains(where: invocation.flag) else { return nil }
-        return [HostLayout.ofCaller, .system].map { $0.settingsFile(of: self) }.first(
-            where: FileStore.exists
-        )
+        let paths = [HostLayout.ofCaller, .system].map { $0.settingsFile(of: self) }
+        return paths.first(where: FileStore.exists)
     }
 
     /// Calls `work` with `invocation`, completed by the file's settings for `options`.
     ///
-    /// - Throws: An error in the file, or the error of `work` with the line of the setting at
-    ///   fault.
+    /// - Throws: An error in the file, or the error of `work` with the line of the faulty setting.
     package func withSettings<Result>(
         _ invocation: Invocation,
         for options: [Option],

@@ -1,8 +1,7 @@
 // A watcher's position in the history of the job list.
 //
-// The job list holds all jobs and other objects, and is read from this member's copy (replica). A
-// bookmark is an item that carries only a revision from which to resume. The horizon is the oldest
-// such revision still kept, and a new epoch begins when the store is restored.
+// A bookmark is an item that carries only a revision from which to resume. The horizon is the
+// oldest such revision still kept.
 
 internal import Manifests
 internal import Platform
@@ -175,8 +174,7 @@ package final class FeedCursor: Sendable {
         // Skip unwatched kinds, so a key or calendar watcher reads at most one job page per tenant.
         let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
         try advance(to: .listing(base: base, after: reached))
-        let items = items(of: records.filter { $0.revision <= base && !$0.isDeleted })
-        return items.isEmpty ? nil : items
+        return items(of: records.filter { $0.revision <= base && !$0.isDeleted }).nonEmpty
     }
 
     /// Returns a page of the changes made during the listing, or a bookmark once at `goal`.
@@ -190,8 +188,7 @@ package final class FeedCursor: Sendable {
         }
         let page = try await page(after: revision)
         try advance(to: .catchingUp(at: page?.reached ?? goal, goal: goal))
-        let items = items(of: page?.records ?? [])
-        return items.isEmpty ? nil : items
+        return items(of: page?.records ?? []).nonEmpty
     }
 
     /// Returns the changes after `revision`, or a bookmark if there are none by `deadline`.

@@ -92,16 +92,13 @@ extension Replica {
                 }
                 let outline = row.optionalInteger(4)
                 if let outline, !known.contains(outline) { missing.insert(outline) }
+                let uid = UIDBits(
+                    high: UInt64(bitPattern: row.integer(1)),
+                    low: UInt64(bitPattern: row.integer(2))
+                )
+                let createdAt = Instant(unixMilliseconds: row.integer(7))
                 page.entries.append(
-                    ListEntry(
-                        uid: UIDBits(
-                            high: UInt64(bitPattern: row.integer(1)),
-                            low: UInt64(bitPattern: row.integer(2))
-                        ),
-                        outline: outline,
-                        revision: revision,
-                        createdAt: Instant(unixMilliseconds: row.integer(7))
-                    )
+                    ListEntry(uid: uid, outline: outline, revision: revision, createdAt: createdAt)
                 )
             }
             if count < limit { page.next = nil }
@@ -117,8 +114,7 @@ extension Replica {
         }
     }
 
-    /// Returns the definitions of the existing jobs in `uids`, each parsed and validated
-    /// separately.
+    /// Returns the definitions of the existing jobs in `uids`, each parsed and validated by itself.
     ///
     /// - Complexity: One lookup per job that is not cached, on the reader's thread.
     package nonisolated func definitions(

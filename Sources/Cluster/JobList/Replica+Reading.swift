@@ -1,7 +1,6 @@
 // Reads from the replica (the local job list): single objects, pages of objects, and past changes.
 //
-// A revision (`epoch`, `sequence`) numbers a commit; a position adds a digest of the history up to
-// it. A horizon is the revision up to which changes, or records of deletions, have been dropped.
+// A horizon is the revision up to which changes, or records of deletions, have been dropped.
 
 package import Gossip
 internal import SQLite
@@ -267,11 +266,14 @@ extension Connection {
 }
 
 extension [Int64] {
+    /// The estimated bytes of a row besides its body or its records.
+    private static let rowOverhead: Int64 = 256
+
     /// How many leading sizes fit into `bytes`; the first always does.
     fileprivate func prefixCount(within bytes: Int) -> Int {
         var sum: Int64 = 0
         for (index, size) in enumerated() {
-            sum += size + 256
+            sum += size + Self.rowOverhead
             if index > 0, sum > bytes { return index }
         }
         return count

@@ -1,7 +1,6 @@
 // The local on-disk replica of the job list, which follows the store commit by commit.
 //
-// The job list holds all jobs and other objects. A batch is the changes of one commit, and a
-// position is a commit's revision with a digest of the history up to it.
+// A batch is the changes of one commit; a position is a revision with a digest of its history.
 
 package import Platform
 internal import SQLite
@@ -313,14 +312,12 @@ extension ReplicaFile {
                     meta.advance(over: [batch], bytes: bytes)
                     if !waits { for record in batch.records { meta.live += try put(record) } }
                     applied.append(batch)
-                    continue
-                case .known: continue
-                case .gap:
-                    result = .stopped(.gap(have: meta.position, next: batch.previous))
+                case .known: break
+                case .gap: result = .stopped(.gap(have: meta.position, next: batch.previous))
                 case .diverged: result = .stopped(.diverged(have: meta.position))
                 case .refused(let why): result = .refused(revision, why)
                 }
-                break
+                guard case .all = result else { return }
             }
         }
         if waits {

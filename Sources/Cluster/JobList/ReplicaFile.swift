@@ -1,7 +1,4 @@
 // The replica's SQLite file: its opening, and how a damaged one is set aside.
-//
-// A batch is the changes of one commit, and a position is a commit's revision with a digest of the
-// history up to it.
 
 internal import Platform
 internal import SQLite
@@ -224,7 +221,7 @@ struct WaitingChanges {
         var (count, bytes) = (count, bytes)
         for batch in batches {
             count += batch.records.count
-            bytes += Self.bytes(of: batch)
+            bytes += batch.records.estimatedBytes
             guard count <= Self.recordLimit, bytes <= Self.byteLimit else { return false }
         }
         return true
@@ -233,11 +230,7 @@ struct WaitingChanges {
     mutating func add(_ batch: ChangeBatch) {
         for record in batch.records { records[record.key] = record }
         count += batch.records.count
-        bytes += Self.bytes(of: batch)
-    }
-
-    private static func bytes(of batch: ChangeBatch) -> Int {
-        batch.records.reduce(0) { $0 + $1.body.count + 160 }
+        bytes += batch.records.estimatedBytes
     }
 }
 

@@ -23,11 +23,14 @@ struct SQLiteLogInventory {
     /// job's next check, and forgets the jobs without logs, including their recorded tenants.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let (runs, age) = (Int64(max(0, policy.runsPerJob)), policy.age.storedAge)
-        let present = [try connection.number("PRAGMA data_version"), runs, age]
+        let present = [try connection.integer("PRAGMA data_version"), runs, age]
         if builtFor != present { try connection.execute(Self.rebuild) }
         builtFor = present
         let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(age)]
-        let found = try batch(Self.surplusOfDueJobs, times + [.integer(runs)])
+        let limits: [SQLValue] = [.integer(runs), .integer(ExpiredLog.batch)]
+        let found = try connection.query(Self.surplusOfDueJobs, times + limits) {
+            ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
+        }
         if found.isEmpty {
             _ = try connection.run(Self.reschedule, times)
             try connection.execute(Self.forgetJobsWithoutLogs)
@@ -37,7 +40,7 @@ struct SQLiteLogInventory {
 
     /// Divides the size limit of `policy` among the jobs; call ``surplus(under:)`` first.
     func shares(under policy: LogRetention) throws(SQLiteError) -> LogShares {
-        let isOver = try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes
+        let isOver = try connection.integer("SELECT sum(kept) FROM job_logs") > policy.totalBytes
         let sql = """
             SELECT job, coalesce(tenant, ''), kept FROM job_logs LEFT JOIN log_tenant USING (job)
             WHERE ?
@@ -63,18 +66,10 @@ struct SQLiteLogInventory {
                     return .init(id: id, job: job, bytes: $0.integer(2), closedAt: $0.integer(3))
                 }
             }
-            if case let chosen = shares.choose(among: logs), !chosen.isEmpty {
-                return chosen.map(\.id)
-            }
+            let chosen = shares.choose(among: logs)
+            if !chosen.isEmpty { return chosen.map(\.id) }
         }
         return []
-    }
-
-    /// Runs a query whose last parameter, after `values`, is the size of a batch.
-    private func batch(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {
-        try connection.query(sql, values + [.integer(ExpiredLog.batch)]) {
-            ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
-        }
     }
 
     // MARK: Statements

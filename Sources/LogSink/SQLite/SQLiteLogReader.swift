@@ -1,5 +1,3 @@
-// Reads the embedded log store while another process writes it.
-
 internal import Platform
 internal import SQLite
 package import Vocabulary
@@ -65,8 +63,7 @@ package actor SQLiteLogReader: LogReader {
     package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         guard let tables = try tables() else { return [:] }
         var lengths: [RunID: LogLength] = [:]
-        for start in stride(from: 0, to: runs.count, by: Self.lengthsPerQuery) {
-            let some = runs[start..<min(start + Self.lengthsPerQuery, runs.count)]
+        for some in runs.slices(ofAtMost: Self.lengthsPerQuery) {
             let found = try LogError.translating { try tables.lengths(of: some) }
             lengths.merge(found) { $1 }
             await Task.yield()
@@ -150,6 +147,6 @@ package actor SQLiteLogReader: LogReader {
     }
 
     private static func dataVersion(_ tables: SQLiteLogTables) throws(SQLiteError) -> Int64 {
-        try tables.connection.number("PRAGMA data_version")
+        try tables.connection.integer("PRAGMA data_version")
     }
 }

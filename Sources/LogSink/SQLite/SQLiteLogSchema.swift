@@ -1,14 +1,11 @@
-// The tables of the embedded log store, and their creation and migration.
-
 internal import SQLite
 
-/// The tables and their schema version, which is recorded in the file.
+/// Creates and migrates the tables of the embedded log store, whose file records their version.
 enum SQLiteLogSchema {
     /// The current schema version; new files and those of the first releases have 0.
     static let version: Int64 = 2
 
-    /// The settings of each writing connection; `auto_vacuum` works only before the first table
-    /// exists.
+    /// The settings of each writing connection; `auto_vacuum` works only before any table exists.
     private static let settings = """
         PRAGMA auto_vacuum = INCREMENTAL;
         PRAGMA journal_mode = WAL;
@@ -41,8 +38,7 @@ enum SQLiteLogSchema {
         );
         """
 
-    /// The migration to version 1, which adds per-job retention; its defaults defer to the sink's
-    /// policy.
+    /// The migration to version 1, which adds per-job retention that defaults to the sink's policy.
     private static let migrationToV1 = """
         ALTER TABLE log ADD COLUMN keep_runs INTEGER NOT NULL DEFAULT 9223372036854775807;
         ALTER TABLE log ADD COLUMN keep_age INTEGER NOT NULL DEFAULT 9223372036854775807;
@@ -75,7 +71,7 @@ enum SQLiteLogSchema {
     /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
     static func prepare(_ connection: Connection, holdsCopies: Bool = false) throws {
         try connection.execute(settings)
-        try connection.writing {
+        try connection.inTransaction {
             let found = try supportedVersion(of: connection)
             if found < 1 { try connection.execute(tables + migrationToV1) }
             if found < 2 { try connection.execute(migrationToV2) }
@@ -95,7 +91,7 @@ enum SQLiteLogSchema {
         _ connection: Connection
     ) throws(SQLiteError) -> Bool {
         let sql = "SELECT count(*) FROM pragma_table_info('log') WHERE name = ?"
-        return try connection.number(sql, [.text(name)]) > 0
+        return try connection.integer(sql, [.text(name)]) > 0
     }
 
     /// Whether the writer has created the tables that a reader needs.
@@ -105,7 +101,7 @@ enum SQLiteLogSchema {
     }
 
     private static func supportedVersion(of connection: Connection) throws(SQLiteError) -> Int64 {
-        let found = try connection.number("PRAGMA user_version")
+        let found = try connection.integer("PRAGMA user_version")
         if found <= version { return found }
         throw SQLiteError(
             code: SQLiteError.cannotOpen,

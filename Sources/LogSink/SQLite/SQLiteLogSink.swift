@@ -1,10 +1,8 @@
-// The embedded log store: the output of every run of one node, in one SQLite file.
-
 internal import Platform
 internal import SQLite
 package import Vocabulary
 
-/// Writes logs to one SQLite file, on a thread of its own.
+/// The embedded log store: writes the logs of one node to one SQLite file, on a thread of its own.
 ///
 /// One process writes; others read the file meanwhile through ``SQLiteLogReader``. If two processes
 /// do write the same log, each detects the other's lines and appends after them. A power failure
@@ -32,8 +30,7 @@ package actor SQLiteLogSink: LogSink {
     ///   - path: The file; SQLite puts two more beside it.
     ///   - holdsCopies: Whether the file is for other nodes' logs, and records their origins.
     ///   - clock: Supplies the opening and closing times of logs, on which retention is based.
-    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is not a Rota log
-    ///   database.
+    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is no Rota log database.
     package init(
         path: String,
         holdsCopies: Bool = false,
@@ -78,7 +75,7 @@ package actor SQLiteLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         try load(run)
         let now = SystemClock.monotonic
-        var end: Int64
+        let end: Int64
         if open[run]?.canBuffer(for: offset, at: now) == true {
             // Mutates in place to avoid copying the buffer.
             open[run]?.layout.add(batch)
@@ -150,7 +147,7 @@ package actor SQLiteLogSink: LogSink {
             // Another process has written to the log, so reload it and retry.
             open[run] = try reloaded(run, with: known)
         }
-        throw .unavailable("another process keeps writing the log of run \(run)")
+        throw .contended(run)
     }
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
@@ -213,7 +210,7 @@ package actor SQLiteLogSink: LogSink {
             [.integer(now.unixMilliseconds)]
         ) { UID($0.text(0)) }
         let wanted = try await ages(expiring)
-        try tables.connection.writing {
+        try tables.connection.inTransaction {
             for (job, age) in wanted {
                 try tables.connection.run(
                     "UPDATE log SET keep_age = max(keep_age, ?) WHERE job = ?",
@@ -229,10 +226,9 @@ package actor SQLiteLogSink: LogSink {
         while true {
             let surplus = try LogError.translating(find)
             guard !surplus.isEmpty else { return removed }
-            for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
-                let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
+            for step in surplus.slices(ofAtMost: ExpiredLog.step) {
                 try LogError.translating {
-                    try tables.connection.writing { try tables.remove(step) }
+                    try tables.connection.inTransaction { try tables.remove(step) }
                     // Releases the disk space of the removed logs, a bounded amount at a time.
                     try tables.connection.execute("PRAGMA incremental_vacuum(4096)")
                 }
@@ -287,9 +283,7 @@ package actor SQLiteLogSink: LogSink {
         if try !store(buffer) {
             // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
-            guard try store(buffer) else {
-                throw .unavailable("another process keeps writing the log of run \(run)")
-            }
+            guard try store(buffer) else { throw .contended(run) }
         }
         buffer.markStored(at: now)
         open[run] = buffer
@@ -344,7 +338,7 @@ package actor SQLiteLogSink: LogSink {
     func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
         // Swift 6.2 refuses a closure that captures both `self` and `body`.
         let connection = tables.connection
-        return try LogError.translating { try connection.writing(body) }
+        return try LogError.translating { try connection.inTransaction(body) }
     }
 
     /// Writes `buffer`; returns `false` and writes nothing if another process has changed the log.

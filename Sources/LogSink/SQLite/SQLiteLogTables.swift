@@ -106,10 +106,9 @@ struct SQLiteLogTables {
 
     /// Returns the progress and results of `run`.
     func facts(of run: RunID) throws(LogError) -> RunFacts {
+        let sql = "SELECT facts FROM log WHERE run = ?"
         let texts = try LogError.translating {
-            try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) {
-                $0.optionalText(0)
-            }
+            try connection.query(sql, [.text(run.text)]) { $0.optionalText(0) }
         }
         guard let text = texts.first else { throw .noSuchLog(run) }
         return RunFacts(stored: text)
@@ -133,7 +132,7 @@ struct SQLiteLogTables {
         var page = row.page(from: offset, limit: limit)
         var next: Int64 = 0
         if page.start > 0 {
-            next = try connection.number(
+            next = try connection.integer(
                 "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",
                 [.integer(row.number), .integer(page.start)]
             )
@@ -181,13 +180,11 @@ struct SQLiteLogTables {
         guard isExpected == 1 else { return false }
         let change = layout.change
         try write(change.writes, of: buffer.number)
-        guard !change.dropped.isEmpty else { return true }
+        let dropped = change.dropped
+        guard !dropped.isEmpty else { return true }
         try connection.run(
             "DELETE FROM chunk WHERE log = ? AND start >= ? AND start < ?",
-            [
-                .integer(buffer.number), .integer(change.dropped.lowerBound),
-                .integer(change.dropped.upperBound),
-            ]
+            [.integer(buffer.number), .integer(dropped.lowerBound), .integer(dropped.upperBound)]
         )
         return true
     }
@@ -251,12 +248,8 @@ struct SQLiteLogTables {
 
     /// Records the tenant of each job, unless one is recorded already.
     func remember(_ tenants: [UID: String]) throws(SQLiteError) {
-        for (job, tenant) in tenants {
-            try connection.run(
-                "INSERT OR IGNORE INTO log_tenant VALUES(?, ?)",
-                [.text(job.text), .text(tenant)]
-            )
-        }
+        let sql = "INSERT OR IGNORE INTO log_tenant VALUES(?, ?)"
+        for (job, tenant) in tenants { try connection.run(sql, [.text(job.text), .text(tenant)]) }
     }
 
     func remove(_ logs: ArraySlice<ExpiredLog>) throws(SQLiteError) {
@@ -283,27 +276,6 @@ extension LogRow {
             isClosed: !row.isNull(6),
             hasFailed: row.integer(7) != 0
         )
-    }
-}
-
-extension Connection {
-    /// Returns the single integer that `sql` selects, or 0 if there is no row.
-    func number(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
-        try query(sql, values) { $0.integer(0) }.first ?? 0
-    }
-
-    /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
-    func writing<Result>(_ body: () throws -> Result) throws -> Result {
-        try run("BEGIN IMMEDIATE")
-        do {
-            let result = try body()
-            try run("COMMIT")
-            return result
-        } catch {
-            // A full disk may have rolled back already.
-            if isInTransaction { bestEffort { try execute("ROLLBACK") } }
-            throw error
-        }
     }
 }
 

@@ -1,10 +1,8 @@
-// A private certificate authority.
-
 internal import CGnuTLS
 internal import Glibc
 package import Vocabulary
 
-/// Issues certificates for servers.
+/// A private authority that issues certificates for servers.
 package struct CertificateAuthority: Sendable {
     /// How far certificates are backdated, for clients whose clocks are behind.
     package static let backdating = Duration.seconds(3_600)
@@ -16,11 +14,10 @@ package struct CertificateAuthority: Sendable {
 
     /// Creates the authority from whichever of `certificates` matches `key`.
     package init(among certificates: [Certificate], key: PrivateKey) throws(CertificateError) {
-        guard
-            let own = certificates.first(where: { certificate in
-                ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
-            })
-        else {
+        let own = certificates.first { certificate in
+            ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
+        }
+        guard let own else {
             throw CertificateError(
                 description: "the private key matches none of the CA certificates"
             )

@@ -1,6 +1,4 @@
-// Ranges of IP addresses in settings.
-
-/// A single address or a network, in which an IPv4-mapped address counts as IPv4.
+/// An IP address or a network in a setting, in which an IPv4-mapped address counts as IPv4.
 package struct AddressRange: Sendable {
     private let network: Network
 
@@ -18,7 +16,6 @@ package struct AddressRange: Sendable {
     }
 
     private static func bytes(_ text: String) -> [UInt8]? {
-        let mapped = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
-        return NumericAddress.bytes(text).map { Array($0.trimmingPrefix(mapped)) }
+        NumericAddress.bytes(text).map { Array($0.trimmingPrefix(NumericAddress.mappedPrefix)) }
     }
 }

@@ -1,9 +1,7 @@
-// Settings that are read again at each use, so that credentials can change without a restart.
-
 internal import Synchronization
 internal import Vocabulary
 
-/// A setting that is either given directly or comes from a file.
+/// A setting given directly, or read from a file at each use so that a change needs no restart.
 package final class FileSetting<Value: Sendable>: Sendable {
     /// The value at the start.
     package let initial: Value
@@ -44,9 +42,6 @@ package final class FileSetting<Value: Sendable>: Sendable {
 extension FileSetting where Value == String {
     /// A setting of one line, such as a URL or a token.
     package convenience init(_ initial: String, path: String? = nil) {
-        self.init(initial, path: path) { bytes in
-            let line = try TextFileDecoder.oneLine(bytes)
-            return line.isEmpty ? nil : line
-        }
+        self.init(initial, path: path) { try TextFileDecoder.oneLine($0).nonEmpty }
     }
 }

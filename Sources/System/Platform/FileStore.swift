@@ -1,10 +1,8 @@
-// Reading small files whole, and replacing them atomically.
-
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// Reads and replaces small files.
+/// Reads small files whole, and replaces them atomically.
 package enum FileStore {
     /// Reads the file at `path`, and throws if it is larger than `limit`.
     package static func read(
@@ -120,6 +118,14 @@ package enum FileStore {
         guard unsafe rename(path, target) == 0 else { throw .last(while: "rename \(path)") }
         let folder = target.split(separator: "/", omittingEmptySubsequences: false).dropLast()
         try sync(folder.isEmpty ? "." : folder.joined(separator: "/") + "/")
+    }
+
+    /// Renames `path` to `path` + `suffix`, replacing what has that name; `false` if missing.
+    @discardableResult
+    package static func setAside(_ path: String, suffix: String) throws(SystemError) -> Bool {
+        guard unsafe rename(path, path + suffix) != 0 else { return true }
+        guard errno == ENOENT else { throw .last(while: "rename \(path) to \(path)\(suffix)") }
+        return false
     }
 
     /// What tells the file at `path` from one that takes its place; `nil` if there is none.

@@ -1,9 +1,7 @@
-// Delivers SIGTERM and SIGINT as an asynchronous stream.
-
 internal import CLinux
 internal import Glibc
 
-/// Turns the signals that end a daemon into a stream.
+/// Turns the signals that end a daemon, SIGTERM and SIGINT, into a stream.
 ///
 /// It uses handlers rather than `signalfd(2)`, because the concurrency runtime starts threads
 /// before `main`, and a signal blocked on this thread would still kill the process on those.
@@ -19,9 +17,9 @@ package final class StopSignals: Sendable {
     package init(withHangUp: Bool = false) {
         let counter = eventfd(0, Int32(EFD_CLOEXEC | EFD_NONBLOCK))
         precondition(counter >= 0, "eventfd failed: errno \(errno)")
-        for number in [SIGTERM, SIGINT]
-            + (withHangUp && clinux_is_ignored(SIGHUP) == 0 ? [SIGHUP] : [])
-        {
+        var numbers = [SIGTERM, SIGINT]
+        if withHangUp, clinux_is_ignored(SIGHUP) == 0 { numbers.append(SIGHUP) }
+        for number in numbers {
             let code = clinux_count_signal(number, counter)
             precondition(code == 0, "sigaction(\(number)) failed: errno \(errno)")
         }

@@ -1,9 +1,7 @@
-// A command's three standard streams, and the terminal behind them.
-
 internal import CLinux
 internal import Glibc
 
-/// The standard streams of this process.
+/// The standard streams of this process, and the terminal behind them.
 package enum Terminal {
     package enum Stream: Int32, Sendable {
         case input = 0
@@ -11,8 +9,7 @@ package enum Terminal {
         case errors = 2
     }
 
-    /// The length in bytes at which a terminal truncates a typed line, newline included;
-    /// termios(3).
+    /// The bytes after which a terminal truncates a typed line, newline included; termios(3).
     package static let lineBytes = 4_096
 
     package static func isTerminal(_ stream: Stream) -> Bool {
@@ -63,7 +60,7 @@ package enum Terminal {
             mode.c_lflag |= tcflag_t(ECHO | ICANON)
             _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &mode)
             _ = unsafe Glibc.write(STDERR_FILENO, "\n", 1)
-            _exit(130)
+            _exit(128 + SIGINT)
         }
         defer {
             _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &original)
@@ -86,7 +83,7 @@ package enum Terminal {
 
     /// Makes an interrupt from the keyboard end the process with 130, as shells report it.
     package static func exitOnInterrupt() {
-        _ = signal(SIGINT) { _ in _exit(130) }
+        _ = signal(SIGINT) { _ in _exit(128 + SIGINT) }
     }
 
     /// Flushes what `print` has buffered, and exits without running libraries' exit handlers.

@@ -1,9 +1,8 @@
-// A thin, owning wrapper over `PGconn *`: opening, closing, and waiting for its socket.
-
 internal import CPostgres
 internal import Glibc
+internal import Vocabulary
 
-/// One connection to one PostgreSQL server, closed when the object is destroyed.
+/// One connection (`PGconn *`) to one PostgreSQL server, closed when the object is destroyed.
 ///
 /// Every call has a deadline of its own and blocks its thread for no longer than that. Once a call
 /// has thrown anything but ``PostgresError/Kind/refused``, the connection is closed and every later
@@ -32,10 +31,8 @@ package final class Connection {
     /// libpq can try each host and address by itself, but its asynchronous API has no per-host
     /// timeout, and its other API blocks.
     ///
-    /// - Parameters:
-    ///   - address: The hosts and credentials.
-    ///   - hostTimeout: The timeout per host, unless `address` sets one.
-    ///   - deadline: The deadline for all attempts.
+    /// `hostTimeout` applies to each host unless `address` sets one, and `deadline` to them all.
+    ///
     /// - Throws: The hosts' failures, with the code of the most informative one.
     package init(
         to address: ServerAddress,
@@ -91,9 +88,10 @@ package final class Connection {
         let state = try run([.once(query)], until: deadline)[0].first
         // Behind a pooler, another client may have left the session read-only.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
-        guard state?.flag(0) != false || wanted == .writable && isDirect && state?.flag(1) != false
-        else { return }
-        let what = state?.flag(0) == false ? "read-only" : "a read-only standby"
+        let isStandby = state?.flag(0) != false
+        let isReadOnly = isDirect && state?.flag(1) != false
+        guard isStandby || (wanted == .writable && isReadOnly) else { return }
+        let what = isStandby ? "a read-only standby" : "read-only"
         let message = "\(host) is \(what). Add the primary to the URL"
         throw PostgresError(kind: .lost, message: message, work: .connecting(host))
     }
@@ -188,10 +186,8 @@ package final class Connection {
         while true {
             let left = ContinuousClock.now.duration(to: deadline)
             guard left > .zero else { return false }
-            let (seconds, attoseconds) = left.components
-            let milliseconds = seconds * 1_000 + attoseconds / 1_000_000_000_000_000 + 1
             var entry = pollfd(fd: socket, events: events, revents: 0)
-            let count = unsafe poll(&entry, 1, Int32(clamping: milliseconds))
+            let count = unsafe poll(&entry, 1, Int32(clamping: left.milliseconds + 1))
             if count > 0 { return true }
             // If poll itself fails, the next read reports the error.
             if count < 0, errno != EINTR { return true }

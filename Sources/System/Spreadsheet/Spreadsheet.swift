@@ -1,14 +1,15 @@
-// Exports a table as an Excel file, using libxlsxwriter.
-
 internal import CXLSXWriter
 internal import Glibc
 
-/// Writes Office Open XML workbooks.
+/// Writes Excel files (Office Open XML workbooks), using libxlsxwriter.
 package enum Spreadsheet {
     /// The reason that the workbook could not be written, usually the library's message.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
     }
+
+    /// The width of every column, in characters.
+    private static let columnWidth = 20.0
 
     /// One sheet with `rows`, the first as its header.
     ///
@@ -16,8 +17,7 @@ package enum Spreadsheet {
     ///
     /// - Throws: For a cell of more than 32,767 characters, or without room for temporary files.
     package static func bytes(of rows: [[String]]) throws(Failure) -> [UInt8] {
-        // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that others cannot
-        // open.
+        // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that no one else opens.
         guard let file = unsafe tmpfile() else {
             throw Failure(description: "cannot create a temporary file for the Excel export")
         }
@@ -29,13 +29,8 @@ package enum Spreadsheet {
         let bold = unsafe workbook_add_format(book)
         unsafe format_set_bold(bold)
         unsafe worksheet_freeze_panes(sheet, 1, 0)
-        unsafe worksheet_set_column(
-            sheet,
-            0,
-            lxw_col_t(clamping: (rows.first?.count ?? 1) - 1),
-            20,
-            nil
-        )
+        let lastColumn = lxw_col_t(clamping: (rows.first?.count ?? 1) - 1)
+        unsafe worksheet_set_column(sheet, 0, lastColumn, columnWidth, nil)
         var code = LXW_NO_ERROR
         for (row, cells) in rows.enumerated() {
             for (column, text) in cells.enumerated() where code == LXW_NO_ERROR {
