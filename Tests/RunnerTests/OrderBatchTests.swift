@@ -129,9 +129,12 @@ import Vocabulary
 
     private func concludeAll(in manager: isolated RunManager) {
         let ending = RunEnding(Reasons.endings.exited(3))
-        manager.batchingJournalWrites {
+        manager.reporter.batchingJournalWrites {
             for order in orders {
-                manager.conclude(RunReport(order.grant, .failed, .code(3), ending), of: order)
+                manager.reporter.conclude(
+                    RunReport(order.grant, .failed, .code(3), ending),
+                    of: order
+                )
             }
         }
     }

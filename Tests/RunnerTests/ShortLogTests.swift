@@ -118,7 +118,7 @@ import Vocabulary
         let earliest = SystemClock.monotonic + .seconds(2)
         func reportDeadline(_ manager: isolated RunManager) -> MonotonicInstant? {
             let run = refuse(1, in: manager)[0].grant.run
-            return manager.heldReports[run]?.until
+            return manager.reporter.heldReports[run]?.until
         }
         let deadline = try #require(await reportDeadline(fixture.manager))
         #expect(deadline >= earliest)

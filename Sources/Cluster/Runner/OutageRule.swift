@@ -12,7 +12,7 @@ package struct OutageRule: Sendable {
     /// The time allowed for KILL to take effect, and for skew between this clock and the store's.
     private static let margin = Duration.seconds(2)
 
-    private let trust: SessionTrust
+    let trust: SessionTrust
     private let renewal: (wall: Instant, monotonic: MonotonicInstant)
 
     /// Creates the rule from `trust`, the node's latest session renewal, received at these times.

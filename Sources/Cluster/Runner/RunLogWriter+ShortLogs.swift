@@ -58,10 +58,10 @@ extension RunLogWriter {
         let isStored = stored != nil
         isSinkDegraded = !isStored
         withManager { manager in
-            manager.batchingJournalWrites {
+            manager.reporter.batchingJournalWrites {
                 for log in batch {
                     manager.logWriter.endShortLog(of: log.run, isStored: isStored)
-                    manager.releaseReport(of: log.run)
+                    manager.reporter.releaseReport(of: log.run)
                 }
             }
         }

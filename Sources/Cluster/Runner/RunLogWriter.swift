@@ -204,7 +204,7 @@ final class RunLogWriter {
         }
         withManager {
             $0.dropFromJournal(of: run)
-            $0.releaseReport(of: run)
+            $0.reporter.releaseReport(of: run)
         }
     }
 

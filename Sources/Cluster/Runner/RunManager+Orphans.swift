@@ -41,7 +41,7 @@ extension RunManager {
         guard !entries.isEmpty || !groups.isEmpty else { return 0 }
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
-            keep(report, of: order)
+            reporter.keep(report, of: order)
             let note = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             let text = "the runner stopped before it had written all of this log\(note)"
             logWriter.endLog(leftOpenBy: order, as: report.state, closingWith: text)
@@ -74,7 +74,7 @@ extension RunManager {
         guard let order = entry.order else { return dropFromJournal(of: entry.run) }
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
-            conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
+            reporter.conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
             return logWriter.endLog(leftOpenBy: order, as: .returned, closingWith: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
@@ -92,7 +92,7 @@ extension RunManager {
         let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd).adding(
             note: unconfirmedEnd?.note
         )
-        conclude(RunReport(order.grant, .lost, nil, ending), of: order)
+        reporter.conclude(RunReport(order.grant, .lost, nil, ending), of: order)
         logWriter.endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
     }
 

@@ -63,7 +63,7 @@ extension RunManager {
         // While orders wait no freed slot is needed, and ends cost the store less in batches.
         let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : .milliseconds(20))
         processes.nextCheck = end + min(pause, .milliseconds(100))
-        batchingJournalWrites {
+        reporter.batchingJournalWrites {
             for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
         }
     }

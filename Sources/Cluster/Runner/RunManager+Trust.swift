@@ -11,13 +11,14 @@ extension RunManager {
     /// How often runs are rechecked during an outage, since the wall clock may jump.
     private static let outageCheckInterval = Duration.milliseconds(250)
 
+    var trust: SessionTrust? { outageRule?.trust }
+
     /// Lets the runs of a session start and go on, and ends all others as `lost`.
     ///
     /// `trust` names the session and its deadline, after which ``OutageRule`` decides about each
     /// run; `nil` ends all runs.
     package func rely(on trust: SessionTrust?) {
         let grace = trust?.grace ?? self.trust?.grace
-        self.trust = trust
         outageRule = trust.map { OutageRule($0, at: SystemClock.wall, SystemClock.monotonic) }
         // A timer lets the loop first read later renewals, and the exits of tasks that have ended.
         schedule(at: SystemClock.monotonic) { $0.endOverdueRuns(grace: grace) }

@@ -50,7 +50,7 @@ package actor RunManager: EventLoopActor {
     }
 
     /// How many early kills and finished runs are remembered.
-    private static let historyLimit = 1_024
+    static let historyLimit = 1_024
 
     package nonisolated let loop: EventLoop
     let http: any HTTPSending
@@ -61,16 +61,14 @@ package actor RunManager: EventLoopActor {
     let folders: RunFolders
     let containers: ContainerEngine
     let log: DaemonLog
-    let report: @Sendable (RunReport) -> Void
+    private let report: @Sendable (RunReport) -> Void
     var processes: ProcessChecks
     /// What the host gives each tenant, for the runs that start together; `nil` between batches.
     private var batchHosts: [String: TenantHost]?
     var runs: [RunID: Active] = [:]
     private let makeLogWriter: @Sendable (RunManager) -> RunLogWriter
     lazy var logWriter = makeLogWriter(self)
-    /// Reports that are journaled but held back until their logs are stored.
-    var heldReports: [RunID: (report: RunReport, until: MonotonicInstant, isShort: Bool)] = [:]
-    var isReportWatchArmed = false
+    lazy var reporter = RunReporter(journal: journal, logWriter: logWriter, report: report)
     var isSlowCallCheckArmed = false
     var isLeaseCheckArmed = false
     /// The time by which workers will have cancelled their handlers if this runner stops
@@ -85,16 +83,11 @@ package actor RunManager: EventLoopActor {
     var starts = StartsInProgress()
     var fitness: HostFitness
     var isStopping = false
-    var trust: SessionTrust?
     var outageRule: OutageRule?
     var nodeAddress: String?
-    var unrecorded: [RunID: ReportedRun] = [:]
-    /// The reports that wait for the journal's next write; `nil` outside a batch.
-    var batchedReports: [RunReport]?
     var stopWaiters: [CheckedContinuation<Void, Never>] = []
     /// Kills that arrived before their runs began.
     private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
-    var finished = BoundedMap<RunState>(limit: historyLimit)
 
     /// - Parameters:
     ///   - loop: Runs everything but what ``PreparedTask`` does.
@@ -148,6 +141,8 @@ package actor RunManager: EventLoopActor {
     package var active: [RunID] { Array(runs.keys) + waiting.map(\.grant.run) }
     /// The orders of the runs that have not been reported.
     package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
+    /// The runs that have been reported but are not yet recorded in the store.
+    package var reported: [ReportedRun] { Array(reporter.unrecorded.values) }
     /// Whether a log is still being written.
     package var isWriting: Bool { !logWriter.logs.isEmpty }
 
@@ -164,7 +159,7 @@ package actor RunManager: EventLoopActor {
 
     /// Like ``start(_:)``; `intent` is the journal entry of one of the orders, already encoded.
     func start(_ orders: [RunOrder], journaling intent: RunJournal.Intent?) {
-        if let intent, finished[intent.run] == nil { journal.prepare(intent) }
+        if let intent, reporter.finished[intent.run] == nil { journal.prepare(intent) }
         for order in orders { start(order) }
     }
 
@@ -187,12 +182,12 @@ package actor RunManager: EventLoopActor {
     /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
     private func journalNextCalls() -> Int {
         // After an error each run tries again alone, and is given back if that fails too.
-        ifSuccessful { try journal.recordCalls(leading: waiting) { finished[$0] == nil } } ?? 0
+        ifSuccessful { try journal.recordCalls(leading: waiting) { reporter.finished[$0] == nil } } ?? 0
     }
 
     private func begin(_ order: RunOrder) {
         let run = order.grant.run
-        guard runs[run] == nil, finished[run] == nil, unrecorded[run] == nil else { return }
+        guard runs[run] == nil, reporter.finished[run] == nil, reporter.unrecorded[run] == nil else { return }
         var rules = RunMachine.Rules(order.spec)
         rules.isAdopted = order.adoptedPod != nil
         if let deadline = order.deadlineOfMovedApproval {
@@ -215,7 +210,7 @@ package actor RunManager: EventLoopActor {
         if runs[order.run] != nil {
             if let grace = order.grace { (runs[order.run]?.task as? PodRun)?.set(grace: grace) }
             handle(.kill(author: order.author, grace: order.grace), for: order.run)
-        } else if finished[order.run] == nil {
+        } else if reporter.finished[order.run] == nil {
             earlyKills[order.run] = order
         }
     }
@@ -248,7 +243,7 @@ package actor RunManager: EventLoopActor {
     /// Handles the connection of the node, which serves at `host:port` or `https://host:port`.
     package func nodeConnected(servingAt address: String) {
         // The handshake includes all reports, so release the held ones now to avoid duplicates.
-        for run in heldReports.keys { releaseReport(of: run) }
+        for run in reporter.heldReports.keys { reporter.releaseReport(of: run) }
         nodeAddress = address.isEmpty ? nil : address
     }
 
@@ -366,14 +361,33 @@ package actor RunManager: EventLoopActor {
         }
         runLog?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
         logWriter.endLog(of: run)
-        conclude(report, of: entry.order)
+        reporter.conclude(report, of: entry.order)
         releaseStopWaiters()
     }
 }
 
-// MARK: Waiting
+// MARK: Forgetting and waiting
 
 extension RunManager {
+    /// Drops the report of `run`, whose end the store has now recorded.
+    package func recorded(_ run: RunID) {
+        reporter.unrecorded[run] = nil
+        dropFromJournal(of: run)
+    }
+
+    func recorded(_ runs: [RunID]) {
+        reporter.batchingJournalWrites { for run in runs { recorded(run) } }
+    }
+
+    /// Removes a run from the journal once it is recorded and its log is closed.
+    ///
+    /// A restarted runner recovers any run that is still in the journal.
+    func dropFromJournal(of run: RunID) {
+        guard reporter.unrecorded[run] == nil, runs[run] == nil, !logWriter.hasWrites(for: run)
+        else { return }
+        reporter.batchingJournalWrites { journal.forget(run) }
+    }
+
     /// Keeps one timer on the loop, for the earliest deadline of all runs.
     private func arm(for due: MonotonicInstant) {
         if let alarm, alarm <= due { return }

@@ -308,9 +308,8 @@ package actor RunnerServer: EventLoopActor {
         guard let hold, let manager else { return }
         let end = manager.assumeIsolated { manager in
             let expiry = manager.trust.map { $0.until + $0.grace }
-            return [manager.cancelledBy, manager.hasUnrecordedResults ? expiry : nil].compactMap(
-                \.self
-            ).max()
+            let forResults = manager.reporter.hasUnrecordedResults ? expiry : nil
+            return [manager.cancelledBy, forResults].compactMap(\.self).max()
         }
         guard end != heldUntil else { return }
         if let heldUntil, end.map({ $0 < heldUntil }) ?? true, !mayShorten {

@@ -1,17 +1,37 @@
-// Journals the outcomes of runs, sends them, and keeps them until the store has recorded them.
+// The way of a run's outcome from its end to the store.
 
 internal import LogSink
 internal import Platform
-package import Vocabulary
+internal import Vocabulary
 
-extension RunManager {
+/// Journals the outcomes of runs, sends them, and keeps them until the store has recorded them.
+///
+/// It is part of its manager's state, and so is used only on the manager's loop.
+final class RunReporter {
+    typealias HeldReport = (report: RunReport, until: MonotonicInstant, isShort: Bool)
+
     /// How long a report waits for a local log; after a timeout, later runs' reports do not wait.
     private static let reportTimeout = Duration.milliseconds(100)
     /// How long a report waits for a shared log store, which must connect and write to its disk.
     private static let sharedReportTimeout = Duration.seconds(2)
 
+    private let journal: RunJournal
+    private let logWriter: RunLogWriter
+    private let report: (RunReport) -> Void
     /// The runs that have been reported but are not yet recorded in the store.
-    package var reported: [ReportedRun] { Array(unrecorded.values) }
+    var unrecorded: [RunID: ReportedRun] = [:]
+    private(set) var finished = BoundedMap<RunState>(limit: RunManager.historyLimit)
+    /// The reports that wait for the journal's next write; `nil` outside a batch.
+    private var batchedReports: [RunReport]?
+    /// Reports that are journaled but held back until their logs are stored.
+    private(set) var heldReports: [RunID: HeldReport] = [:]
+    private var isReportWatchArmed = false
+
+    init(journal: RunJournal, logWriter: RunLogWriter, report: @escaping (RunReport) -> Void) {
+        self.journal = journal
+        self.logWriter = logWriter
+        self.report = report
+    }
 
     /// Whether any run has an outcome other than `lost` that the store has not recorded yet.
     ///
@@ -35,25 +55,6 @@ extension RunManager {
         return run
     }
 
-    /// Drops the report of `run`, whose end the store has now recorded.
-    package func recorded(_ run: RunID) {
-        unrecorded[run] = nil
-        dropFromJournal(of: run)
-    }
-
-    func recorded(_ runs: [RunID]) {
-        batchingJournalWrites { for run in runs { recorded(run) } }
-    }
-
-    /// Removes a run from the journal once it is recorded and its log is closed.
-    ///
-    /// A restarted runner recovers any run that is still in the journal.
-    func dropFromJournal(of run: RunID) {
-        guard unrecorded[run] == nil, runs[run] == nil, !logWriter.hasWrites(for: run)
-        else { return }
-        batchingJournalWrites { journal.forget(run) }
-    }
-
     /// Journals all runs that `body` concludes or forgets in one write, and then sends the reports.
     ///
     /// A nested call joins the batch of the outer one.
@@ -66,7 +67,7 @@ extension RunManager {
         } catch {
             // A report is lost only if this process ends before the store has it. A forgotten run
             // is merely reported again.
-            log.warning("run.unnoted", ["error": "\(error)"])
+            logWriter.log.warning("run.unnoted", ["error": "\(error)"])
         }
         for runReport in batchedReports.take() ?? [] { report(runReport) }
     }
@@ -76,7 +77,7 @@ extension RunManager {
     /// With a shared log store this applies to every log, because the host may be lost next.
     ///
     /// - Returns: `false` if the report has nothing to wait for.
-    func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
+    private func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
         let run = runReport.run
         let isShort = logWriter.hasShortLog(of: run)
         guard isShort || logWriter.sink.isShared && logWriter.logs[run]?.isFailing == false else {
@@ -85,7 +86,7 @@ extension RunManager {
         let timeout = logWriter.sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
         heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
         if !exchange(&isReportWatchArmed, with: true) {
-            schedule(after: Self.reportTimeout) { $0.releaseOverdueReports() }
+            scheduleRelease(at: SystemClock.monotonic + Self.reportTimeout)
         }
         return true
     }
@@ -105,6 +106,10 @@ extension RunManager {
             isReportWatchArmed = false
             return
         }
-        schedule(at: min(next, now + Self.reportTimeout)) { $0.releaseOverdueReports() }
+        scheduleRelease(at: min(next, now + Self.reportTimeout))
+    }
+
+    private func scheduleRelease(at time: MonotonicInstant) {
+        logWriter.withManager { $0.schedule(at: time) { $0.reporter.releaseOverdueReports() } }
     }
 }
