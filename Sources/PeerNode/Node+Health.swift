@@ -76,11 +76,8 @@ extension NodeContext {
         guard await dispatcher.acceptsWorkerRuns, !flags[.runnerUnresponsive], !flags[.sessionLost]
         else { return .only([]) }
         guard flags[.clockSkewed] || flags[.stale] else { return .all }
-        let candidates = gossip.members.candidates(
-            name,
-            isDraining: false,
-            conditions: health.conditions
-        )
+        let members = gossip.members
+        let candidates = members.candidates(name, isDraining: false, conditions: health.conditions)
         guard Eligibility(of: .anyNode, among: candidates).ineligible[name] != nil else {
             return .all
         }
@@ -165,10 +162,8 @@ extension NodeContext {
 
     private func checkDisk() {
         let folder = settings.member.dataFolder
-        let isFull = DiskSpace.isLow(
-            at: folder,
-            pending: DiskSpace.pendingBytes(by: "\(folder)/logs.db")
-        )
+        let pending = DiskSpace.pendingBytes(by: "\(folder)/logs.db")
+        let isFull = DiskSpace.isLow(at: folder, pending: pending)
         guard health.set(\.isDiskFull, to: isFull) else { return }
         guard isFull else { return log.info("disk.has-room", ["folder": folder]) }
         let fields: KeyValuePairs<String, String> = [

@@ -122,8 +122,8 @@ extension NodeContext {
     private func pruneRecords(in store: any LeaseStore) async throws(StoreError) {
         var retention = StoreRetention()
         do throws(StoreError) {
-            let read = NotifierRecord(try await store.ledger(MessageKeys.notifier)).checkpoint
-                .position
+            let notifier = NotifierRecord(try await store.ledger(MessageKeys.notifier))
+            let read = notifier.checkpoint.position
             retention = try await store.retention(sparing: read, at: SystemClock.wall)
         } catch {
             log.warning("events.not-pruned", ["error": "\(error)"])

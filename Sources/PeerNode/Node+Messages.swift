@@ -45,11 +45,8 @@ extension NodeContext: NotifierHost {
     func mailOutput(of report: RunReport, _ job: JobSpec) {
         guard mailings.beginMail(of: report.run) else { return }
         Task {
-            await RunMessages(self).mailOutput(
-                of: report.run,
-                job,
-                hasFailed: !report.state.isSuccessful
-            )
+            let hasFailed = !report.state.isSuccessful
+            await RunMessages(self).mailOutput(of: report.run, job, hasFailed: hasFailed)
             if mailings.endMail(of: report.run) { await runner.acknowledge([report.run]) }
         }
     }

@@ -30,11 +30,8 @@ extension NodeContext {
         await wait(atMost: rest) { await !dispatcher.hasUnconfirmedClaims }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
-        if unmailedRuns > 0 {
-            log.error(
-                "message.not-sent",
-                ["runs": "\(unmailedRuns)", "why": "the node is stopping"]
-            )
+        if case let unmailed = mailings.mailCount, unmailed > 0 {
+            log.error("message.not-sent", ["runs": "\(unmailed)", "why": "the node is stopping"])
         }
         await sessions.close()
         await runner.close()
@@ -59,11 +56,11 @@ extension NodeContext {
         }
     }
 
-    private var unmailedRuns: Int { mailings.mailCount }
-
     /// Whether run results, output mails or the state of sent alerts still have to be stored.
     private var hasWorkForStore: Bool {
-        get async { await completions.count > 0 || unmailedRuns > 0 || !notifierWakeUp.hasStopped }
+        get async {
+            await completions.count > 0 || mailings.mailCount > 0 || !notifierWakeUp.hasStopped
+        }
     }
 
     private func wait(atMost limit: Duration, until isDone: () async -> Bool) async {

@@ -133,7 +133,7 @@ extension NodeContext {
         return StoreWatch(store: store, tailer: tailer, replica: replica, isTailer: isTailer) {
             switch $0 {
             case .pendingStarts: startWatch.refresh()
-            case .kills: await sessions.renewNow()
+            case .kills: await sessions.handle(.renewNow)
             case .stale(let isStale): await recordStale(isStale)
             }
         }
@@ -241,11 +241,9 @@ extension NodeContext {
         switch update {
         case .signal(let signal, let node): await gossip.send(signal, to: node)
         case .tasksTrusted(let session, let until):
-            var trust: SessionTrust?
-            if let session, let until {
-                trust = SessionTrust(session: session, until: until, term: settings.session.term)
-            }
-            await runner.rely(on: trust)
+            guard let session, let until else { return await runner.rely(on: nil) }
+            let term = settings.session.term
+            await runner.rely(on: SessionTrust(session: session, until: until, term: term))
         case .trusted(let session, let until):
             await dispatcher.handle(.trusted(session, until: until))
             if let session { saveSessionTask.request(session) }

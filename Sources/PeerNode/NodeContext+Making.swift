@@ -284,12 +284,10 @@ private struct NodeBuilder {
     ) async throws(StoreError) {
         let onAllNodes = jobs.filter { $1.spec.flow.shards == .nodes }
         guard !onAllNodes.isEmpty else { return }
+        let members = services.gossip.members
+        let missing = try await services.store.nodesMissingFromGossip(besides: members)
         // Without a node's tags, it is unknown which tenants it serves.
-        let nodes = try await services.store.nodesMissingFromGossip(
-            besides: services.gossip.members
-        ).filter {
-            !$0.tags.isEmpty
-        }.map { Candidate($0) }
+        let nodes = missing.filter { !$0.tags.isEmpty }.map { Candidate($0) }
         for (uid, job) in onAllNodes {
             let requirements = Eligibility.Requirements(of: job.spec, in: job.name.tenant)
             jobs[uid]?.unreachableNodes = Eligibility(of: requirements, among: nodes).selected

@@ -4,6 +4,7 @@ internal import Compat
 internal import Notifier
 internal import CronEval
 internal import Gossip
+internal import HTTPService
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -77,6 +78,11 @@ struct NodeContext: Sendable {
         guard let copies else { return logs }
         guard settings.sharesLogs else { return copies.reader }
         return try await copies.sink.storedLengths(of: [run]).isEmpty ? logs : copies.reader
+    }
+
+    /// The identity on whose behalf `call` acts.
+    func caller(of call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
     }
 
     /// Returns the results of the node's readiness checks.

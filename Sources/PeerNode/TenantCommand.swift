@@ -37,9 +37,8 @@ enum TenantCommand {
             throw MemberError("only root can create users. Run it with sudo")
         }
         var host = RunnerHost()
-        (host.rulePath, host.taskUser) = (
-            invocation.text("host-rule"), invocation.text("task-user")
-        )
+        host.rulePath = invocation.text("host-rule")
+        host.taskUser = invocation.text("task-user")
         let (path, slug) = (host.ruleFile, tenant.replacing("/", with: "-"))
         let rule = try host.readRule()
         let own = rule.tenants[tenant]
@@ -75,9 +74,8 @@ enum TenantCommand {
         print("✓ the tasks of \(tenant) run as \(name), with the secret files in \(folder)")
         if rule.served == .all {
             print("! Other tenants can still run tasks here. To prevent that, add to \(path):")
-            print(
-                "  serve " + Set(rule.tenants.keys).union([tenant]).sorted().joined(separator: " ")
-            )
+            let tenants = Set(rule.tenants.keys).union([tenant]).sorted()
+            print("  serve " + tenants.joined(separator: " "))
         }
         return 0
     }

@@ -311,7 +311,6 @@ private final class HTTPRunFixture: Sendable {
         let context = TaskContext(
             order: order,
             host: host,
-            secrets: secrets,
             values: TaskVariables.values(for: order, secrets: secrets),
             loop: loop,
             http: http,

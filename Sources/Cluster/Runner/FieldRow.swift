@@ -90,9 +90,8 @@ extension FieldRow {
     static func rows(in table: Value) -> [Self] {
         let members = KeyedMapping<TableKey>(table)
         guard members[.common]?.object != nil else { return [] }
-        let columns = Self(members[.varying] ?? .null).cells.enumerated().compactMap {
-            index,
-            cell in
+        let varying = Self(members[.varying] ?? .null)
+        let columns = varying.cells.enumerated().compactMap { index, cell in
             cell.array.map { (index: index, cells: $0) }
         }
         let count = columns.first?.cells.count ?? 1

@@ -26,7 +26,7 @@ package struct OrderBatch: Equatable, Sendable {
         var bytes = 0
         orders.reserveCapacity(min(candidates.count, Self.countLimit))
         for order in candidates.prefix(Self.countLimit) {
-            bytes += order.inputBytes
+            bytes += order.grant.inputs.byteCount
             if orders.last?.sharesDefinition(with: order) != true { bytes += order.definitionBytes }
             guard bytes <= Self.byteLimit else { break }
             orders.append(order)

@@ -162,7 +162,8 @@ extension RunReport {
 
     /// Decodes a ``table(of:)``, and names the runs whose reports this release cannot read.
     static func all(in table: Value) -> (reports: [Self], unreadable: [RunID]) {
-        var (reports, unreadable) = ([Self](), [RunID]())
+        var reports: [Self] = []
+        var unreadable: [RunID] = []
         for row in FieldRow<Column>.rows(in: table) {
             if let report = Self(row: row) {
                 reports.append(report)

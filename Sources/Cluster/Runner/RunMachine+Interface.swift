@@ -64,7 +64,8 @@ extension RunMachine {
             }
             switch spec.task {
             case .http(let task):
-                (expectedStatus, isRequest) = (task.expectedStatus, true)
+                expectedStatus = task.expectedStatus
+                isRequest = true
                 skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task): leftovers = task.leftovers
             case .pod(let task):
@@ -88,7 +89,9 @@ extension RunMachine {
             case .approval(let task):
                 (timeout, approvalFallback) = (task.deadline, task.otherwise)
             case .worker, .executor:
-                (isRemote, killTimeout, poll) = (true, RunMachine.forever, .seconds(1))
+                isRemote = true
+                killTimeout = RunMachine.forever
+                poll = .seconds(1)
             case .message: isRequest = true
             case .sql, .ping: break
             }

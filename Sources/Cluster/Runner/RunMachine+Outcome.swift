@@ -61,8 +61,7 @@ extension RunMachine {
     var status: ExitStatus? {
         switch ending {
         case .exit(let status), .limited(let status, _), .unread(let status, _): status
-        case .disrupted(let status, _): status
-        case .judged(let status, failure: _), .overdue(let status, _): status
+        case .judged(let status, _), .overdue(let status, _), .disrupted(let status, _): status
         case .failed, .noRows, .reported, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
         }
     }

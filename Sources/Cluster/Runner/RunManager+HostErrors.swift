@@ -55,9 +55,8 @@ extension RunManager {
 
     private func tryStart() {
         guard !exchange(&fitness.isTrying, with: true) else { return }
-        let (trial, checksJournal) = (
-            fitness.trial, exchange(&fitness.isJournalInDoubt, with: false)
-        )
+        let trial = fitness.trial
+        let checksJournal = exchange(&fitness.isJournalInDoubt, with: false)
         let suspects = exchange(&fitness.suspects, with: [])
         do throws(SystemError) {
             try BlockingCalls.start { [loop, weak self] in
@@ -82,12 +81,8 @@ extension RunManager {
         if error != nil, wasJournalInDoubt { fitness.isJournalInDoubt = true }
         // A journal that has failed since this trial began needs another one.
         record(hostError: error ?? (fitness.isJournalInDoubt ? fitness.error : nil))
-        for (run, failure) in suspects {
-            handle(
-                error.map { .declined(Reasons.endings.hostCannotStart($0)) } ?? failure,
-                for: run
-            )
-        }
+        let refusal = error.map { RunMachine.Event.declined(Reasons.endings.hostCannotStart($0)) }
+        for (run, failure) in suspects { handle(refusal ?? failure, for: run) }
         if !fitness.suspects.isEmpty { tryStart() }
     }
 

@@ -89,9 +89,8 @@ extension RunManager {
             isOfThisBoot ? Reasons.endings.runnerEnded() : Reasons.endings.machineRestarted()
         let unconfirmedEnd =
             hasSurvivors ? .survivedKill : Self.unconfirmedEnd(ofOrphan: order.spec.task)
-        let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd).adding(
-            note: unconfirmedEnd?.note
-        )
+        let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd)
+            .adding(note: unconfirmedEnd?.note)
         reporter.conclude(RunReport(order.grant, .lost, nil, ending), of: order)
         logWriter.endLog(leftOpenBy: order, as: .lost, closingWith: Self.orphanNote(for: ending))
     }

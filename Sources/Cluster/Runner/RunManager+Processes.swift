@@ -52,10 +52,10 @@ extension RunManager {
         let begin = SystemClock.monotonic
         // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = processes.takeSnapshot()
-        var isGone: [(RunID, Bool)] = []
-        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
+        var results: [(RunID, Bool)] = []
+        for run in pending { results.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
         let end = SystemClock.monotonic
-        if processes.nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
+        if processes.nextReaping.isNil(orAtMost: begin), ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.
             processes.nextReaping = begin + .seconds(1)
             reapStrays(in: snapshot)
@@ -64,7 +64,7 @@ extension RunManager {
         let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : .milliseconds(20))
         processes.nextCheck = end + min(pause, .milliseconds(100))
         reporter.batchingJournalWrites {
-            for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
+            for (run, isGone) in results { handle(isGone ? .treeGone : .treeAlive, for: run) }
         }
     }
 
@@ -73,7 +73,7 @@ extension RunManager {
         guard processes.reapsStrays else { return }
         var leaders = processes.mailers.union(spareIDs).union(containers.processIDs)
         leaders.formUnion(PluginCredentials.processIDs)
-        for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
+        leaders.formUnion(runs.values.compactMap { $0.task?.processID })
         // A snapshot is read on first use, which must precede the look at starting children.
         guard snapshot.isComplete else { return }
         leaders.formUnion(starts.tasks.values.compactMap(\.processID))

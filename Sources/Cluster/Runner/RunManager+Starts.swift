@@ -81,7 +81,9 @@ extension RunManager {
         } catch {
             throw .system(error)
         }
-        (starts.tasks[run], starts.latest, entry.task) = (start, run, start)
+        starts.tasks[run] = start
+        starts.latest = run
+        entry.task = start
         schedule(after: StartingTask.patience) { manager in
             guard manager.runs[run] != nil, let why = manager.starts.tasks[run]?.obstacle else {
                 return

@@ -13,14 +13,13 @@ extension RunManager {
 
     /// Takes over a prepared task, and starts it if need be; returns `nil` for a run in a worker.
     func makeTask(_ prepared: PreparedTask) throws(SpawnError) -> (any RunningTask)? {
-        let (order, tenantHost) = (prepared.inputs.order, prepared.inputs.host)
-        let (run, values) = (order.grant.run, prepared.inputs.values)
+        let order = prepared.inputs.order
+        let run = order.grant.run
         let receive = receiver(of: run)
         let context = TaskContext(
             order: order,
-            host: tenantHost,
-            secrets: prepared.inputs.secrets,
-            values: values,
+            host: prepared.inputs.host,
+            values: prepared.inputs.values,
             loop: loop,
             http: http,
             addresses: host.addresses,
@@ -49,12 +48,9 @@ extension RunManager {
             scheduleSlowCallCheck()
             return HTTPRun(task, in: context, identity: identity, callback: callback)
         case .message(let task):
-            return try MessageRun(
-                task,
-                in: context,
-                children: sqlChildren,
-                submit: { [sendToNode] in sendToNode(.messages($0)) }
-            )
+            return try MessageRun(task, in: context, children: sqlChildren) { [sendToNode] in
+                sendToNode(.messages($0))
+            }
         case .worker(let task):
             try awaitWorker(for: order, task)
             return nil
@@ -62,13 +58,10 @@ extension RunManager {
             return ExecutorRun(try ExecutorCall(task, in: context), emit: context.emit)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            logWriter.addNote(
-                "waiting for approval: rota run approve \(run), or rota run refuse",
-                in: run
-            )
+            let note = "waiting for approval: rota run approve \(run), or rota run refuse"
+            logWriter.addNote(note, in: run)
             return ApprovalWait(loop: loop, receive: receive)
-        case .sql(let task):
-            return try start(task, in: context)
+        case .sql(let task): return try start(task, in: context)
         }
     }
 

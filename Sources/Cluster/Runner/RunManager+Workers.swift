@@ -13,12 +13,9 @@ extension RunManager {
     /// Creates the lease under which a worker can take the run.
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
         _ = try order.filling(task.payload)
-        let (app, grant) = (AppName(task.app, in: order.name.tenant), order.grant)
-        runs[grant.run]?.lease = WorkerLease(
-            app: app,
-            fence: grant.fence,
-            at: SystemClock.monotonic
-        )
+        let app = AppName(task.app, in: order.name.tenant)
+        let lease = WorkerLease(app: app, fence: order.grant.fence, at: SystemClock.monotonic)
+        runs[order.grant.run]?.lease = lease
         armLeaseCheck()
     }
 

@@ -131,9 +131,7 @@ package actor RunManager: EventLoopActor {
         makeLogWriter = { RunLogWriter(for: $0, to: sink, health: health, log: log) }
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, log: log)
-        fitness = HostFitness(
-            trial: TrialStart(host: host, dataFolder: dataFolder)
-        )
+        fitness = HostFitness(trial: TrialStart(host: host, dataFolder: dataFolder))
         containers = .init(dataFolder: dataFolder, cgroups: host.cgroups, on: loop, log: log)
     }
 
@@ -182,12 +180,14 @@ package actor RunManager: EventLoopActor {
     /// Journals the HTTP calls at the head of the queue in one write, and returns their number.
     private func journalNextCalls() -> Int {
         // After an error each run tries again alone, and is given back if that fails too.
-        ifSuccessful { try journal.recordCalls(leading: waiting) { reporter.finished[$0] == nil } } ?? 0
+        ifSuccessful { try journal.recordCalls(leading: waiting) { reporter.finished[$0] == nil } }
+            ?? 0
     }
 
     private func begin(_ order: RunOrder) {
         let run = order.grant.run
-        guard runs[run] == nil, reporter.finished[run] == nil, reporter.unrecorded[run] == nil else { return }
+        guard runs[run] == nil, reporter.finished[run] == nil, reporter.unrecorded[run] == nil
+        else { return }
         var rules = RunMachine.Rules(order.spec)
         rules.isAdopted = order.adoptedPod != nil
         if let deadline = order.deadlineOfMovedApproval {
@@ -354,10 +354,8 @@ package actor RunManager: EventLoopActor {
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if state == .failed, entry.machine.forbidsRetry { report.retry = .never }
         if entry.lease?.isInherited == true {
-            logWriter.addNote(
-                state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending),
-                in: run
-            )
+            let note = state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending)
+            logWriter.addNote(note, in: run)
         }
         runLog?.hasRunFailed = report.keepsLogAsFailure(of: entry.order)
         logWriter.endLog(of: run)
@@ -366,7 +364,7 @@ package actor RunManager: EventLoopActor {
     }
 }
 
-// MARK: Forgetting and waiting
+// MARK: Recorded runs
 
 extension RunManager {
     /// Drops the report of `run`, whose end the store has now recorded.
@@ -387,6 +385,8 @@ extension RunManager {
         else { return }
         reporter.batchingJournalWrites { journal.forget(run) }
     }
+
+    // MARK: Waiting
 
     /// Keeps one timer on the loop, for the earliest deadline of all runs.
     private func arm(for due: MonotonicInstant) {

@@ -58,9 +58,8 @@ extension RunOrder {
             "guard": GuardRow(self).primaryKey,
         ]
         if given != nil || payload != .null {
-            offer["payload_text"] = .string(
-                given ?? String(decoding: JSON.bytes(payload), as: UTF8.self)
-            )
+            let text = given ?? String(decoding: JSON.bytes(payload), as: UTF8.self)
+            offer["payload_text"] = .string(text)
         }
         offer["local_time"] = localTime.map { .string($0.rfc3339) }
         offer["time_zone"] = localTime.map { .string($0.zone) }

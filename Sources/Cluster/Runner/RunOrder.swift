@@ -67,12 +67,11 @@ extension RunOrder {
 
     /// Whether the order is small enough to encode in microseconds.
     package var isSmall: Bool {
-        (body.bytes?.count ?? .max) <= 2_048 && inputBytes <= 1_024 && secrets.values.isEmpty
+        (body.bytes?.count ?? .max) <= 2_048 && grant.inputs.byteCount <= 1_024
+            && secrets.values.isEmpty
     }
 
     package var isHTTPCall: Bool { if case .http = spec.task { true } else { false } }
-
-    var inputBytes: Int { grant.inputs.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
 }
 
 /// The outcome of a run; there is exactly one per order.

@@ -226,10 +226,9 @@ extension RunnerRequest {
         case .stop: return line[.grace]?.integer.map { .stop(grace: .milliseconds($0)) }
         case .deliver: return MessageDelivery(line.value).map { .deliver(line.number ?? 0, $0) }
         case .settled:
-            return .settled(
-                RunID(line.text(.run)),
-                CallbackOutcome(succeeded: line[.succeeded] == true, message: line.text(.message))
-            )
+            let succeeded = line[.succeeded] == true
+            let outcome = CallbackOutcome(succeeded: succeeded, message: line.text(.message))
+            return .settled(RunID(line.text(.run)), outcome)
         case .work: return .work(line.number ?? 0, line.value)
         case .successor:
             let time = Instant(unixMilliseconds: line[.until]?.integer ?? 0)

@@ -67,9 +67,7 @@ package actor RunnerServer: EventLoopActor {
                 self?.assumeIsolated { $0.send(hostError: error) }
             }
             $0.sendToNode = { [weak self] request in
-                self?.assumeIsolated {
-                    if $0.hasGreeted { $0.send(request) }
-                }
+                self?.assumeIsolated { if $0.hasGreeted { $0.send(request) } }
             }
         }
         let listener = try Socket.listener(in: settings.socketFolder, called: RunnerFile.socketName)

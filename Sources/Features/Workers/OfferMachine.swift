@@ -293,25 +293,25 @@ package struct OfferMachine: Sendable {
 
     /// The open polls of undrained workers, longest waiting first.
     private var openPolls: [(WorkerID, WorkerSlots)] {
-        workers.compactMap { id, worker in worker.poll.map { (id, $0) } }.filter {
-            !isDrained($0.0)
-        }.sorted { $0.1.number < $1.1.number }.map { ($0, $1.slots) }
+        workers.compactMap { id, worker in worker.poll.map { (id: id, poll: $0) } }
+            .filter { !isDrained($0.id) }
+            .sorted { $0.poll.number < $1.poll.number }
+            .map { ($0.id, $0.poll.slots) }
     }
 
     /// The slots of the open polls, followed by those of the other workers that take runs.
     package var slots: [WorkerSlots] {
-        let busy = workers.filter { $1.poll == nil && $1.capacity != nil && !$1.isLeaving }
-        return openPolls.map { id, slots in modified(slots) { $0.capacity = workers[id]?.capacity }
+        var all = openPolls.map { id, slots in
+            modified(slots) { $0.capacity = workers[id]?.capacity }
         }
-            + busy.filter { !isDrained($0.key) }.map { id, worker in
-                let none = WorkerSlots(
-                    app: id.app,
-                    build: id.build,
-                    handlers: worker.handlers,
-                    free: 0
-                )
-                return modified(none) { ($0.capacity, $0.isPolling) = (worker.capacity, false) }
-            }
+        let busy = workers.filter { $1.poll == nil && $1.capacity != nil && !$1.isLeaving }
+        for (id, worker) in busy.filter({ !isDrained($0.key) }) {
+            var none = WorkerSlots(app: id.app, build: id.build, handlers: worker.handlers, free: 0)
+            none.capacity = worker.capacity
+            none.isPolling = false
+            all.append(none)
+        }
+        return all
     }
 
     /// The highest build number of each app that accepts runs on this node.
@@ -348,12 +348,7 @@ package struct OfferMachine: Sendable {
         }
         return listed.map { id, worker in
             let silence = worker.seen.duration(to: now)
-            let state =
-                worker.isLeaving
-                ? "leaving"
-                : silence > Self.offerTimeout
-                    ? "silent"
-                    : isDrained(id) ? "draining" : worker.runs.isEmpty ? "idle" : "working"
+            let state = state(of: id, worker, silentFor: silence)
             let view: Value = [
                 "kind": "worker", "app": .string(id.app.name), "name": .string(id.name),
                 "build": .of(id.build), "state": .string(state),
@@ -362,5 +357,12 @@ package struct OfferMachine: Sendable {
             ]
             return worker.capacity.map { view.with(["slots": .of($0)]) } ?? view
         }
+    }
+
+    private func state(of id: WorkerID, _ worker: Worker, silentFor silence: Duration) -> String {
+        if worker.isLeaving { return "leaving" }
+        if silence > Self.offerTimeout { return "silent" }
+        if isDrained(id) { return "draining" }
+        return worker.runs.isEmpty ? "idle" : "working"
     }
 }

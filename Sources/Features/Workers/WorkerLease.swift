@@ -140,11 +140,8 @@ package struct WorkerLease: Sendable {
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         // The handler is known to have stopped, through no fault of the job.
         case .cancelled where item.isCancelledByStop:
-            return End(
-                state: .returned,
-                reason: Reasons.endings.workerStopped(worker.name),
-                retry: .zero
-            )
+            let reason = Reasons.endings.workerStopped(worker.name)
+            return End(state: .returned, reason: reason, retry: .zero)
         case .cancelled: return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed where item.isPostponed:
             let reason = Reasons.endings.postponed(item.retry ?? .zero)

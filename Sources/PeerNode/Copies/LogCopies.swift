@@ -41,8 +41,7 @@ struct LogCopies: Sendable {
 
     /// Adds short logs, with the node that wrote them if it is known, in one commit.
     func store(_ logs: [WholeLog], from origin: NodeName? = nil) async throws(LogError) {
-        var logs = logs
-        for index in logs.indices { logs[index].keep = Self.clamped(logs[index].keep) }
+        let logs = logs.map { log in modified(log) { $0.keep = Self.clamped(log.keep) } }
         try await sink.add(logs, from: origin)
     }
 

@@ -63,9 +63,8 @@ final class LogHolder: Sendable {
         var lists: [(any LogReader, [HeldLog])] = []
         if origin == name {
             let includesOpen = isLeaving.withLock { $0 }
-            lists.append(
-                (own, try await own.heldLogs().filter { includesOpen || $0.length.isComplete })
-            )
+            let logs = try await own.heldLogs().filter { includesOpen || $0.length.isComplete }
+            lists.append((own, logs))
         }
         for file in try copyFiles() {
             lists.append((file, try await file.heldLogs(of: origin, margin: LogCopies.margin)))

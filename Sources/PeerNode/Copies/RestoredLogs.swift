@@ -45,7 +45,7 @@ final class RestoredLogs: Sendable {
 
     /// Returns a reader for the log of `run`, if it was restored to this node.
     func reader(of run: RunID) async -> (any LogReader)? {
-        guard FileStore.exists(path), let sink = ifSuccessful({ try open() }),
+        guard let sink = ifSuccessful({ try existing() }),
             await ifSuccessful({ try await sink.facts(of: run) }) != nil
         else { return nil }
         return sink
@@ -57,10 +57,8 @@ final class RestoredLogs: Sendable {
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]
     ) async throws {
-        let age = Retention().age
-        guard FileStore.exists(path) else { return }
-        let sink = try open()
-        try await sink.close(openedBefore: now - age)
+        guard let sink = try existing() else { return }
+        try await sink.close(openedBefore: now - Retention().age)
         try await sink.extendRetention(at: now, ages: ages)
         var policy = NodeRetention().policy(at: now)
         policy.totalBytes = .max

@@ -121,7 +121,7 @@ extension DispatchMachine {
             }
             return audit(running, of: job).map(Action.timers)
         case .deadlineReached:
-            if timers.alarm.map({ $0 <= now.monotonic }) == true { timers.alarm = nil }
+            if timers.alarm.isNil(orAtMost: now.monotonic) { timers.alarm = nil }
             return []
         }
     }
@@ -133,8 +133,7 @@ extension DispatchMachine {
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true
-        {
+        if timers.summaryRequestedAt == nil, timers.nextSummary.isNil(orAtMost: now.monotonic) {
             timers.summaryRequestedAt = now.monotonic
             timers.nextSummary = now.monotonic + TimerQueues.summaryInterval
             actions.append(.timers(.readSummary))
@@ -329,10 +328,8 @@ extension DispatchMachine {
         for grant in outcome.grants {
             timers.runs[grant.run] = job
             let (spec, tenant) = (definition.spec, definition.name.tenant)
-            open(
-                grant.run,
-                as: OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain)
-            )
+            let run = OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain)
+            open(grant.run, as: run)
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
         var localTimes: [Instant: LocalTime] = [:]

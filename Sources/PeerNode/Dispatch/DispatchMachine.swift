@@ -460,12 +460,10 @@ package struct DispatchMachine: Sendable {
         let grant = order.grant
         successors.adopt(order)
         // An order does not say whether other jobs run after this one, so assume that some do.
-        let lane = CommitLane.flows(tenant: order.name.tenant)
         let tenant = order.name.tenant
-        open(
-            grant.run,
-            as: OpenRun(grant, of: order.spec, in: tenant, by: order.session, lane: lane)
-        )
+        let lane = CommitLane.flows(tenant: tenant)
+        let run = OpenRun(grant, of: order.spec, in: tenant, by: order.session, lane: lane)
+        open(grant.run, as: run)
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
     }
 
@@ -492,10 +490,8 @@ package struct DispatchMachine: Sendable {
         order.secrets = job.secrets
         order.localTime = localTime ?? scheduler.localTime(of: grant, job.spec)
         if !job.spec.flow.parameters.isEmpty {
-            order.grant.inputs = job.spec.resolvingDays(
-                in: order.grant.inputs,
-                as: order.localTime?.day
-            )
+            let day = order.localTime?.day
+            order.grant.inputs = job.spec.resolvingDays(in: order.grant.inputs, as: day)
         }
         order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order

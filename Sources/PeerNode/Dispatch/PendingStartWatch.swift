@@ -23,9 +23,8 @@ struct PendingStartWatch: Sendable {
     ) async {
         @Sendable func fetch() async {
             do throws(StoreError) {
-                events.post(
-                    .fetched(try await store.startOutlook(perJob: PendingStartMachine.limit))
-                )
+                let outlook = try await store.startOutlook(perJob: PendingStartMachine.limit)
+                events.post(.fetched(outlook))
             } catch {
                 log.debug("triggers.unavailable", ["error": "\(error)"])
                 events.post(.failed)

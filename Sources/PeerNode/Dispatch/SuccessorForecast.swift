@@ -55,7 +55,7 @@ struct SuccessorForecast: Sendable {
         /// The job's runs that its upstream jobs start.
         case chain
 
-        init(of cause: Cause, _ spec: JobSpec, in chain: Chain? = nil, hasFollowers: Bool) {
+        init(of cause: Cause, _ spec: JobSpec, in chain: Chain?, hasFollowers: Bool) {
             let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
             if case .approval = spec.task {
                 self = .idle
@@ -90,6 +90,10 @@ struct SuccessorForecast: Sendable {
         var hasFollowers = false
         /// Whether losing the run would start a later job of its chain, or its timer's replacement.
         var isFollowedAfterLoss = false
+
+        mutating func updateExclusion(for spec: JobSpec) {
+            exclusion = Exclusion(of: grant.cause, spec, in: chain, hasFollowers: hasFollowers)
+        }
     }
 
     private var entries: [RunID: Entry] = [:]
@@ -115,11 +119,7 @@ struct SuccessorForecast: Sendable {
     ) -> Instant {
         var entry = entry(of: order, cursor: scheduler.cursor(of: order.grant.key.job))
         entry.hasFollowers = !links.followers.isEmpty
-        entry.exclusion = Exclusion(
-            of: order.grant.cause,
-            order.spec,
-            hasFollowers: entry.hasFollowers
-        )
+        entry.updateExclusion(for: order.spec)
         entry.isFollowedAfterLoss = entry.hasFollowers
         if entry.hasFollowers, !order.spec.isFollower { unsurveyed.insert(order.grant.key.job) }
         entry.successorAt = forecast(for: entry, &scheduler, now) ?? .epoch
@@ -156,13 +156,7 @@ struct SuccessorForecast: Sendable {
             let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
             for edited in jobs {
                 for entry in running[edited.uid] ?? [] {
-                    entries[entry.grant.run]?.exclusion =
-                        Exclusion(
-                            of: entry.grant.cause,
-                            edited.job.spec,
-                            in: entry.chain,
-                            hasFollowers: entry.hasFollowers
-                        )
+                    entries[entry.grant.run]?.updateExclusion(for: edited.job.spec)
                 }
             }
             return updateForecasts(&scheduler, now) + survey(scheduler, now)
@@ -215,12 +209,7 @@ struct SuccessorForecast: Sendable {
             let wasBusy = entry.chain.map { $0.idleAt == nil } ?? false
             entry.chain = Chain(before: job, in: survey)
             entry.chain?.wasBusy = wasBusy
-            entry.exclusion = Exclusion(
-                of: entry.grant.cause,
-                spec,
-                in: entry.chain,
-                hasFollowers: entry.hasFollowers
-            )
+            entry.updateExclusion(for: spec)
             entries[run] = entry
         }
     }

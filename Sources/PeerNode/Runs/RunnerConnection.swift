@@ -121,8 +121,8 @@ package actor RunnerConnection: EventLoopActor {
     private func enqueue(_ order: RunOrder) {
         guard isReady else { return }
         if let mismatch, refusesRuns {
-            let why = RunEnding(Reasons.endings.notStarted(mismatch.refusal(at: order.node)))
-            return receive(.report(RunReport(order.grant, .returned, nil, why)))
+            let why = Reasons.endings.notStarted(mismatch.refusal(at: order.node))
+            return end(order, as: .returned, because: why)
         }
         // Checked here rather than by the runner, because the connection has a size limit.
         if let why = SecretMask.refusal(of: order.secrets.values.values) {
@@ -140,7 +140,11 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Reports a run as failed without starting it; one that adopts a Pod is given back instead.
     private func fail(_ order: RunOrder, _ why: Reason) {
-        let state: RunState = order.adoptedPod == nil ? .failed : .returned
+        end(order, as: order.adoptedPod == nil ? .failed : .returned, because: why)
+    }
+
+    /// Reports the end of a run in the runner's place.
+    private func end(_ order: RunOrder, as state: RunState, because why: Reason) {
         receive(.report(RunReport(order.grant, state, nil, RunEnding(why))))
     }
 
@@ -161,8 +165,7 @@ package actor RunnerConnection: EventLoopActor {
         guard let waiting = ordered[order.run], queue.remove(waiting) else {
             return send(.kill(order))
         }
-        let why = RunEnding(Reasons.endings.killed(order.author))
-        receive(.report(RunReport(waiting.grant, .killed, nil, why)))
+        end(waiting, as: .killed, because: Reasons.endings.killed(order.author))
         sendDeferredRequests()
     }
 
@@ -452,8 +455,7 @@ package actor RunnerConnection: EventLoopActor {
         case .ended: disconnected()
         case .line(let line):
             guard let decoded = RunnerEvent(line: line) else {
-                log.error("runner.unknown-news", ["bytes": "\(line.count)"])
-                return
+                return log.error("runner.unknown-news", ["bytes": "\(line.count)"])
             }
             receive(decoded)
             if isReady { liveness.recordActivity() }
@@ -498,11 +500,11 @@ package actor RunnerConnection: EventLoopActor {
             if let order = ordered[messages.run] { notify(.messages(messages, of: order)) }
         case .outbox(let rows):
             if let order = ordered[rows.run] { notify(.outbox(rows, of: order.name)) }
-        case .stopped where link.isReplacing:
+        case .stopped:
+            guard case .replacing(let channel) = link else { return stopped() }
             // The runner exits when its node disconnects.
-            link.channel?.close()
+            channel.close()
             disconnected()
-        case .stopped: stopped()
         }
     }
 
@@ -513,8 +515,7 @@ package actor RunnerConnection: EventLoopActor {
         for run in runs {
             log.error("runner.unreadable-message", ["run": run.text])
             guard let order = ordered[run] ?? known[run] else { continue }
-            let why = RunEnding(Reasons.endings.runnerMessageUnreadable(order.node))
-            receive(.report(RunReport(order.grant, .lost, nil, why)))
+            end(order, as: .lost, because: Reasons.endings.runnerMessageUnreadable(order.node))
         }
     }
 

@@ -30,10 +30,6 @@ enum RunnerLink {
         if case .ready(let channel) = self { channel } else { nil }
     }
 
-    var isReplacing: Bool {
-        if case .replacing = self { true } else { false }
-    }
-
     /// The phase after the channel has ended, or an attempt to connect has failed.
     var afterFailure: RunnerLink {
         switch self {

@@ -290,11 +290,8 @@ package struct SessionMachine: Equatable, Sendable {
                 actions.append(.observe)
             }
             actions += askPeersIfDue(for: session, at: now)
-            if let next = [nextRenewal, nextObservation, nextQuestion(after: now)].compactMap(
-                \.self
-            ).min() {
-                actions += wake(at: next, now)
-            }
+            let times = [nextRenewal, nextObservation, nextQuestion(after: now)]
+            if let next = times.compactMap(\.self).min() { actions += wake(at: next, now) }
             return actions
         }
     }

@@ -74,11 +74,6 @@ actor SessionManager: EventLoopActor {
         }
     }
 
-    /// Renews the session early, because data that a renewal returns has changed.
-    func renewNow() {
-        handle(.renewNow)
-    }
-
     /// The sessions that this node has held, oldest first.
     var ownSessions: [SessionID] { machine.ownSessions }
 

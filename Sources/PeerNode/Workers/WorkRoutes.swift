@@ -51,7 +51,7 @@ final class WorkRoutes: Sendable {
 
     private func poll(_ call: Call) async throws -> HTTPResponse {
         let poll = try WorkPoll(call.document(), tenant: call.tenant)
-        try caller(call).requireWorkerAccess(of: poll.worker.app.name)
+        try node.caller(of: call).requireWorkerAccess(of: poll.worker.app.name)
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", "application/json")],
@@ -67,7 +67,7 @@ final class WorkRoutes: Sendable {
         let document = try call.document()
         let report = try WorkReport(document, tenant: call.tenant)
         let poll = try WorkPoll(inReport: document, tenant: call.tenant)
-        try caller(call).requireWorkerAccess(of: report.worker.app.name)
+        try node.caller(of: call).requireWorkerAccess(of: report.worker.app.name)
         try await node.broker.admit(report)
         // Opened first, so that the claim overlaps with the runner's work. If it is refused, the
         // worker gets no offers, and learns the reason from its next poll.
@@ -186,7 +186,7 @@ final class WorkRoutes: Sendable {
             isOnlyWorker: workersHere == 1 && !isElsewhere,
             liveWorkers: { [tenant = call.tenant] in await self.liveWorkers(of: app, in: tenant) },
             timings: node.timings,
-            as: modified(caller(call)) {
+            as: modified(node.caller(of: call)) {
                 $0.process = call.request.header(DeclarationRequest.workerHeader)
             }
         )
@@ -224,10 +224,8 @@ final class WorkRoutes: Sendable {
     /// Ends a run with an XXL-JOB executor's result, forwarded by the member that received it.
     private func end(_ call: Call) async throws -> HTTPResponse {
         let body = try call.document()
-        let outcome = CallbackOutcome(
-            succeeded: body["succeeded"] == true,
-            message: body.text("message")
-        )
+        let succeeded = body["succeeded"] == true
+        let outcome = CallbackOutcome(succeeded: succeeded, message: body.text("message"))
         let (run, token) = (RunID(call.capture("id")), CallbackAddress.preauthenticated)
         let isKnown = await node.runner.callback(run, token: token, outcome: outcome)
         guard let isKnown else { throw Problems.nodes.runnerSilent() }
@@ -246,10 +244,5 @@ final class WorkRoutes: Sendable {
         )
         let ended = EndedRun(reportedLate: end, of: run, spec, results: run.values.results)
         await node.completions.add(.init(ended, chance: .random(in: 0..<1)))
-    }
-
-    /// The identity on whose behalf `call` acts.
-    private func caller(_ call: Call) -> Caller {
-        call.principal.caller(in: call.tenant, from: call.request.peer, at: node.name)
     }
 }

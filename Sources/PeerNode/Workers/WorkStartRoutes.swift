@@ -24,7 +24,7 @@ struct WorkStartRoutes: Sendable {
         let pendingStart = try await node.operations.runs.startFromCode(
             request.body.job,
             parameters: request.body.parameters,
-            as: caller(request.call),
+            as: node.caller(of: request.call),
             try request.call.requestID()
         )
         return WorkStart {
@@ -39,7 +39,7 @@ struct WorkStartRoutes: Sendable {
         let progress = try await node.operations.runs.progress(
             of: request.body.job,
             at: request.body.scheduledTime,
-            as: caller(request.call)
+            as: node.caller(of: request.call)
         )
         switch progress {
         case .waiting: return WorkResultView()
@@ -72,9 +72,5 @@ struct WorkStartRoutes: Sendable {
             $0.reason = reason
             $0.results = results
         }
-    }
-
-    private func caller(_ call: Call) -> Caller {
-        call.principal.caller(in: call.tenant, from: call.request.peer, at: node.name)
     }
 }

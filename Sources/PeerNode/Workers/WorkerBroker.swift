@@ -36,9 +36,10 @@ actor WorkerBroker: EventLoopActor {
         registry: AppRegistry,
         tagsChanged: @escaping @Sendable () -> Void
     ) {
-        (self.loop, self.runner, self.registry, self.tagsChanged) = (
-            loop, runner, registry, tagsChanged
-        )
+        self.loop = loop
+        self.runner = runner
+        self.registry = registry
+        self.tagsChanged = tagsChanged
     }
 
     /// Sets the dispatcher that is told of the workers' free slots from now on.
@@ -125,8 +126,9 @@ actor WorkerBroker: EventLoopActor {
             machine.handleLeaving(of: report.worker, at: SystemClock.monotonic)
         }
         if report.isLeaving || ticks == nil { stepSoon() }
-        var (own, others, response) = (report, [WorkReport.Item](), WorkResponse())
-        own.items = []
+        var own = modified(report) { $0.items = [] }
+        var others: [WorkReport.Item] = []
+        var response = WorkResponse()
         for item in report.items {
             if item.state == .started, machine.isTooLate(report.worker, for: item.run) {
                 response.runs[item.run.text] = WorkResponse.refusal

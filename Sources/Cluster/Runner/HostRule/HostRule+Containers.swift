@@ -80,9 +80,7 @@ extension HostRule {
         if let wanted = task.sharedMemory, let most = limits.memory, wanted > most {
             throw refusal("more shared memory than its memory limit", "lower shared_memory")
         }
-        var permitted = task
-        permitted.limits = task.limits.within(limits)
-        return permitted
+        return modified(task) { $0.limits = task.limits.within(limits) }
     }
 
     /// Allows only exact paths: below an allowed folder, a container could plant a link to

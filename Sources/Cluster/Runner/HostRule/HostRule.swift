@@ -198,9 +198,8 @@ extension HostRule {
             guard connection.isDataSourceOnly, let source = connection.source,
                 databases.contains(source)
             else {
-                let all = databases.joined(separator: ", ")
-                return
-                    "\(refusal("this database", "write one of \(all), with an optional Uid"))"
+                let fix = "write one of \(databases.joined(separator: ", ")), with an optional Uid"
+                return "\(refusal("this database", fix))"
             }
         } else if programs != nil || directories != nil, !connection.isDataSourceOnly {
             let fix = "use a data source from /etc/odbc.ini, as DSN=NAME with an optional Uid"

@@ -22,8 +22,7 @@ package final class HostRuleCache: Sendable {
 
     /// Returns the rule to enforce, given that the file contains `found` at `now`.
     package func effectiveRule(_ found: HostRule, at now: MonotonicInstant) -> HostRule {
-        var blank = HostRule()
-        blank.origin = found.origin
+        let blank = modified(HostRule()) { $0.origin = found.origin }
         return state.withLock { state in
             guard found == blank, let isolating = state.isolating else {
                 state = State(isolating: found.isolatesTenants ? found : nil)

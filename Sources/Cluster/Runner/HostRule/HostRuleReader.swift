@@ -153,9 +153,8 @@ package struct HostRuleReader {
         case .namespace: rule.sites += try sites(values)
         case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
         case .isolation:
-            rule.admitsSharing = try parse(word, values) { $0 == "none" ? true : nil }.contains(
-                true
-            )
+            _ = try parse(word, values) { $0 == "none" ? $0 : nil }
+            rule.admitsSharing = true
         case .serve: try parseServed(values)
         case .tenant: try parseTenant(values)
         }

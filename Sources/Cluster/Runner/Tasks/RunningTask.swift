@@ -71,7 +71,6 @@ typealias TaskReceiver = @Sendable (TaskEvent) -> Void
 struct TaskContext {
     let order: RunOrder
     let host: TenantHost
-    let secrets: [String: String]
     /// The values for the task's templates.
     let values: [String: String]
     let loop: EventLoop

@@ -8,16 +8,6 @@ package enum RuleSource: Equatable, Sendable {
     case fixed(HostRule)
     /// The rule's file, reread for each batch of starts, since a runner outlives its node.
     case host(RunnerHost)
-
-    /// The rule in force now.
-    ///
-    /// - Throws: ``HostRuleError``; then nothing may be started.
-    func current() throws(HostRuleError) -> HostRule {
-        switch self {
-        case .fixed(let rule): rule
-        case .host(let host): try host.readRule()
-        }
-    }
 }
 
 /// The rules and resources that this host provides to tasks.
@@ -50,14 +40,17 @@ package struct TaskHost: Sendable {
         self.secrets = secrets
         self.addresses = addresses
     }
-}
 
-extension TaskHost {
     /// Returns the rule in force, or throws ``SpawnError/forbidden(_:)`` if it is unreadable.
     @discardableResult
     func checkRule() throws(SpawnError) -> HostRule {
         do throws(HostRuleError) {
-            return ruleCache.effectiveRule(try rules.current(), at: SystemClock.monotonic)
+            let found =
+                switch rules {
+                case .fixed(let rule): rule
+                case .host(let host): try host.readRule()
+                }
+            return ruleCache.effectiveRule(found, at: SystemClock.monotonic)
         } catch {
             throw .forbidden("the host's rule cannot be read: \(error)")
         }

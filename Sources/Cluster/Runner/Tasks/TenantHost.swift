@@ -23,9 +23,8 @@ struct TenantHost: Sendable {
 
     /// Looks up the user of helpers, so that ``command(running:_:environment:)`` does not block.
     func knowingHelperUsers() throws(SpawnError) -> Self {
-        var known = self
-        known.helperUsers = try lookUpHelperUsers()
-        return known
+        let users = try lookUpHelperUsers()
+        return modified(self) { $0.helperUsers = users }
     }
 
     private func lookUpHelperUsers() throws(SpawnError) -> (task: HostUser?, effective: HostUser) {

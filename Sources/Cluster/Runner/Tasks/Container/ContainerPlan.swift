@@ -51,12 +51,8 @@ struct ContainerPlan: Sendable {
         case .create(let image): return creation(from: image)
         case .prepare: return podman("init", name)
         case .findProcess:
-            return podman(
-                "container",
-                "inspect",
-                "--format={{.State.Pid}} {{.Config.StopSignal}}",
-                name
-            )
+            let format = "--format={{.State.Pid}} {{.Config.StopSignal}}"
+            return podman("container", "inspect", format, name)
         case .attach:
             var command = podman("start", "--attach", "--sig-proxy=false", "--detach-keys=")
             command.arguments += [interactive, name]

@@ -85,10 +85,8 @@ package enum Podman {
 extension Podman.Response {
     init(_ exit: ChildExit, output: [UInt8], errors: [UInt8]) {
         guard exit != .code(0) else {
-            let words = String(decoding: output, as: UTF8.self).split(
-                whereSeparator: \.isWhitespace
-            )
-            self = .done(words.map(String.init))
+            let text = String(decoding: output, as: UTF8.self)
+            self = .done(text.split(whereSeparator: \.isWhitespace).map(String.init))
             return
         }
         let lines = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline)

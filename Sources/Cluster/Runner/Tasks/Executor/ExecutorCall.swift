@@ -42,9 +42,8 @@ struct ExecutorCall: Sendable {
         }
         let known = JSON.parseIfValid(Array((grant.inputs[ExecutorTask.executorsInput] ?? "").utf8))
         let all = (known?.object ?? [:]).map { Executor(address: $0, token: $1.string ?? "") }
-            .filter { wanted?.contains($0.address.split(separator: "/")) ?? true }.sorted {
-                $0.address < $1.address
-            }
+            .filter { wanted?.contains($0.address.split(separator: "/")) ?? true }
+            .sorted { $0.address < $1.address }
         guard !all.isEmpty else {
             throw .forbidden("no executor of \(task.app) is registered; see rota worker list")
         }
@@ -90,11 +89,8 @@ struct ExecutorCall: Sendable {
 
     /// The log from `line` on, counted from 1.
     func read(from line: Int, at executor: Executor) async -> ExecutorResponse {
-        await send(
-            "log",
-            to: executor,
-            ["logId": log, "logDateTim": time, "fromLineNum": .of(line)]
-        )
+        let query: Value = ["logId": log, "logDateTim": time, "fromLineNum": .of(line)]
+        return await send("log", to: executor, query)
     }
 
     func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorResponse

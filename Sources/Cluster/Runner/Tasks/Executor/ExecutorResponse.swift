@@ -42,10 +42,8 @@ struct ExecutorResponse: Sendable {
             let why = "the executor returned HTTP \(status), without a reason"
             return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
         }
-        return .failed(
-            "the executor rejected the run: "
-                + CallbackOutcome(succeeded: false, message: message).message
-        )
+        let shown = CallbackOutcome(succeeded: false, message: message).message
+        return .failed("the executor rejected the run: " + shown)
     }
 
     /// Returns the text of a response to `log`, and the number of the line to request next.

@@ -58,9 +58,8 @@ final class ExecutorRun: ProcesslessTask {
 
     private func run() async -> RunMachine.Ending {
         guard let executor = await call.choose(), !state.withLock(\.isCancelled) else {
-            return .failed(
-                "no executor of \(call.task.app) \(call.task.pick == .idle ? "is idle" : "answers")"
-            )
+            let lack = call.task.pick == .idle ? "is idle" : "answers"
+            return .failed("no executor of \(call.task.app) \(lack)")
         }
         emit(.note("runs at \(executor.address)"))
         // The run may have begun even without a response, so the request is never resent.
@@ -104,10 +103,8 @@ final class ExecutorRun: ProcesslessTask {
             }
             await pause.value
         }
-        return .reported(
-            .lost,
-            .relaying("\(executor.address) is unreachable or idle, and has not reported a result")
-        )
+        let why = "\(executor.address) is unreachable or idle, and has not reported a result"
+        return .reported(.lost, .relaying(why))
     }
 
     private func copyLog(_ copy: inout Copy, pages: Int, from executor: ExecutorCall.Executor) async

@@ -46,8 +46,8 @@ struct HTTPPlan {
         let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
             task.headers[name] = try template(text, compiled.headers[name]).filled(with: values) {
-                $0 == order.payload
-                    ? JSON.oneLine($0) : parameters.contains($0) ? $0.withSpacesForBreaks : $0
+                if $0 == order.payload { return JSON.oneLine($0) }
+                return parameters.contains($0) ? $0.withSpacesForBreaks : $0
             }
         }
         var headers = TaskVariables.headers(for: order, task: task)

@@ -284,10 +284,8 @@ extension HTTPRun {
 extension HTTPRun {
     private func ending(by outcome: CallbackOutcome) -> RunMachine.Ending {
         let tail = outcome.message.isEmpty ? "" : ": \(outcome.message)"
-        return .judged(
-            .httpStatus(202),
-            failure: outcome.succeeded ? nil : "its server reported a failure\(tail)"
-        )
+        let failure = outcome.succeeded ? nil : "its server reported a failure\(tail)"
+        return .judged(.httpStatus(202), failure: failure)
     }
 
     /// Asks the server to cancel its work once there is both a 202 and a request to stop.

@@ -23,10 +23,8 @@ struct Mailer: Sendable {
     /// Makes one attempt to pass `text`, the complete mail for `message`, to sendmail.
     func send(_ text: [UInt8], of message: Message) async -> Attempt {
         guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
-            return .hostFailure(
-                .refused,
-                "this host has no sendmail; install one, or add a channel of type mail"
-            )
+            let why = "this host has no sendmail; install one, or add a channel of type mail"
+            return .hostFailure(.refused, why)
         }
         let tenantHost: TenantHost
         do {

@@ -101,9 +101,8 @@ extension Sender {
             var second = call(request)
             second.mail = envelope
             // Retry without TLS even past the delivery's deadline, which a hung handshake exceeds.
-            return attempt(of: await perform(second)).prefixing(
-                "unencrypted, because STARTTLS failed"
-            )
+            let unencrypted = attempt(of: await perform(second))
+            return unencrypted.prefixing("unencrypted, because STARTTLS failed")
         }
 
         /// Builds the HTTP client's call for `request`, without sending it.
@@ -133,13 +132,11 @@ extension Sender {
             defer { withExtendedLifetime(client) {} }
             do throws(HTTPClientError) {
                 let response = try await client.send(call)
+                let body = response.body.prefix(Self.responseBytes)
                 return .success(
                     ChannelResponse(
                         status: response.status,
-                        body: String(
-                            decoding: response.body.prefix(Self.responseBytes),
-                            as: UTF8.self
-                        ),
+                        body: String(decoding: body, as: UTF8.self),
                         retryAfter: response.header("retry-after"),
                         at: SystemClock.wall
                     )

@@ -115,10 +115,8 @@ package final class PodAPI: Sendable {
         let responses = await withTaskGroup { group in
             for permission in due {
                 group.addTask { [self] in
-                    (
-                        permission,
-                        await send("POST", "", permission.review(in: namespace), as: .reviews)
-                    )
+                    let review = permission.review(in: namespace)
+                    return (permission, await send("POST", "", review, as: .reviews))
                 }
             }
             return await group.reduce(into: []) { $0.append($1) }
@@ -157,11 +155,8 @@ package final class PodAPI: Sendable {
         let transfer = Task { () -> Failure? in
             defer { sender.finish() }
             do throws(Failure) {
-                try await stream(
-                    Self.ownPods + query,
-                    as: .pods(method: "GET"),
-                    within: .seconds(seconds + 5)
-                ) {
+                let (path, timeout) = (Self.ownPods + query, Duration.seconds(seconds + 5))
+                try await stream(path, as: .pods(method: "GET"), within: timeout) {
                     sender.yield($0)
                 }
             } catch { return error }
@@ -274,11 +269,8 @@ package final class PodAPI: Sendable {
         let kind = PodHolds.Kind.quota(demand: plan.demand)
         if let why = holdReason(for: kind) { return .deferred(why) }
         let seconds = PodCreation.serverTimeout.components.seconds
-        let response = await send(
-            "POST",
-            "?fieldValidation=Strict&timeout=\(seconds)s",
-            plan.manifest
-        )
+        let query = "?fieldValidation=Strict&timeout=\(seconds)s"
+        let response = await send("POST", query, plan.manifest)
         guard case .deferred(let message) = response,
             let found = message.firstRange(of: PodResponse.quotaFailure)
         else { return response }

@@ -127,7 +127,6 @@ struct PodDocument: Equatable, Sendable {
             case error = "Error"
             case statusUnknown = "ContainerStatusUnknown"
             case deadlineExceeded = "DeadlineExceeded"
-            case evicted = "Evicted"
             case unscheduled = "FailedScheduling"
             case missingDNS = "MissingClusterDNS"
             case shortenedDNS = "DNSConfigForming"

@@ -149,7 +149,7 @@ struct PodMachine: Sendable {
     /// Whether the Pod has ended, so that ``handle(log:at:)`` takes the place of calls.
     var awaitsLog: Bool { logWait != nil }
     /// The Kubernetes Node of the Pod, once it has one.
-    var machineName: String? { pod?.machine.isEmpty == false ? pod?.machine : nil }
+    var machineName: String? { pod?.machine.nonEmpty }
     /// Why the Pod has the only complete copy of its log, if it has.
     var logError: String? { pod?.isDeleted == false ? logWait?.error : nil }
 
@@ -331,13 +331,13 @@ struct PodMachine: Sendable {
         isCopy: Bool,
         at now: MonotonicInstant
     ) -> [Action] {
-        var actions: [Action] = []
         let isStartLate = isOverdue(at: now) && startTimeoutReason == nil && !isKilled
         let isEndLate = !isStuck && kubelet.isMissed(by: found, at: now)
         if isStartLate || isEndLate, isCopy, failingFor(at: now) < Self.copyLifetime {
             needsConfirmation = true
-            return actions
+            return []
         }
+        var actions: [Action] = []
         if isEndLate {
             isStuck = true
             let isStopped = found.isDeleted || isKilled || startTimeoutReason != nil

@@ -24,7 +24,7 @@ package struct PodState: Equatable, Sendable {
     package var job: UID { UID(pod.metadata.label(PodLabel.job)) }
     package var createdAt: Instant? { pod.metadata.createdAt }
     /// Whether the Pod's container has ended, or was never allowed to start.
-    package var isIdle: Bool { ending != nil || gate != nil }
+    package var isIdle: Bool { hasEnded || gate != nil }
 
     /// The job's start timeout and exit codes as of the Pod's creation, ignoring later edits.
     package var terms: PodTask? {

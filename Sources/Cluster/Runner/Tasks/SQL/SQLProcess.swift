@@ -77,9 +77,7 @@ package enum SQLProcess {
 
         /// Throws if the task has been cancelled.
         func check() throws(SQLFailure) {
-            if state.withLock(\.isEnding) {
-                throw SQLFailure("it was cancelled before it finished")
-            }
+            if state.withLock(\.isEnding) { throw .cancelled }
         }
 
         /// Registers the canceller of the next statement; throws if the task has been cancelled.
@@ -106,7 +104,7 @@ package enum SQLProcess {
         func apply(_ rows: [OutboxRow]) throws(SQLFailure) -> [OutboxRow.Result] {
             send(.outbox(.array(rows.map(\.value))))
             guard let results = SQLProcess.readLine()?.array, results.count == rows.count else {
-                throw SQLFailure("it was cancelled before it finished")
+                throw .cancelled
             }
             return results.map(OutboxRow.Result.init)
         }
@@ -122,9 +120,7 @@ package enum SQLProcess {
                 state.flushedAt = SystemClock.monotonic
                 return exchange(&state.output, with: [])
             }
-            for start in stride(from: 0, to: output.count, by: Self.batch) {
-                write(.output(Array(output[start...].prefix(Self.batch))))
-            }
+            for part in output.slices(ofAtMost: Self.batch) { write(.output(Array(part))) }
         }
 
         private func write(_ reply: SQLReply) {

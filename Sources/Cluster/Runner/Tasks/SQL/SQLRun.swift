@@ -156,7 +156,7 @@ final class SQLRun: RunningTask {
         case .failed(let why): return .judged(nil, failure: why)
         // The process handles TERM before reading its request, so the statement never began.
         case nil where signal != nil && exit == .signal(EndSignal.terminate.number):
-            return .judged(nil, failure: "it was cancelled before it finished")
+            return .judged(nil, failure: SQLFailure.cancelled.description)
         case nil where signal == .kill: return .abandoned("the statement was abandoned")
         case nil:
             return .abandoned("\(cause(of: exit)). It is unknown whether the statement took effect")

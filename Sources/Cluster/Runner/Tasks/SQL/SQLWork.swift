@@ -227,7 +227,7 @@ struct SQLWork {
 struct SQLFailure: Error, CustomStringConvertible {
     let description: String
 
-    init(_ description: String) {
-        self.description = description
-    }
+    init(_ description: String) { self.description = description }
+
+    static let cancelled = Self("it was cancelled before it finished")
 }

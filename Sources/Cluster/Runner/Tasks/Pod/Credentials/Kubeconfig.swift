@@ -53,10 +53,8 @@ struct Kubeconfig {
 
     /// Returns the server and the user of the context `name`, or of the current context.
     func access(in name: String?) throws(CredentialError) -> KubernetesAccess {
-        let context: KeyedMapping<Kind> = try entry(
-            .context,
-            named: name ?? document.text("current-context")
-        )
+        let name = name ?? document.text("current-context")
+        let context: KeyedMapping<Kind> = try entry(.context, named: name)
         let cluster: KeyedMapping<ClusterKey> = try entry(.cluster, named: context.text(.cluster))
         let user: KeyedMapping<UserKey> = try entry(.user, named: context.text(.user))
         guard cluster.text(.server).hasPrefix("https://") else {
@@ -75,12 +73,8 @@ struct Kubeconfig {
         let exec = KeyedMapping<CredentialPlugin.Key>(user[.exec] ?? .null)
         if let command = exec.nonEmptyText(.command) {
             let program = command.contains("/") ? absolute(command) : command
-            access.plugin = CredentialPlugin(
-                program,
-                exec,
-                cluster: cluster,
-                authority: access.identity.authorityText
-            )
+            let authority = access.identity.authorityText
+            access.plugin = CredentialPlugin(program, exec, cluster: cluster, authority: authority)
         }
         return access
     }
@@ -115,10 +109,8 @@ struct Kubeconfig {
         }
         guard let file = settings.nonEmptyText(key) else { return nil }
         do {
-            return String(
-                decoding: try FileStore.read(absolute(file), limit: Self.byteLimit),
-                as: UTF8.self
-            )
+            let bytes = try FileStore.read(absolute(file), limit: Self.byteLimit)
+            return String(decoding: bytes, as: UTF8.self)
         } catch { throw self.error("names a \(key.rawValue) that cannot be read: \(error)") }
     }
 

@@ -5,7 +5,7 @@ internal import Synchronization
 internal import Vocabulary
 
 /// This process's credentials from plugins. Concurrent requests share one call of a plugin.
-actor PluginCredentials {
+actor PluginCredentials: EventLoopActor {
     static let shared = PluginCredentials()
     /// The plugins that are running, whose exit status the runner's reaper must leave alone.
     static var processIDs: Set<Int32> { running.withLock { $0 } }
@@ -35,10 +35,8 @@ actor PluginCredentials {
         }
     }
 
-    private let loop = EventLoop(name: "credentials")
+    nonisolated let loop = EventLoop(name: "credentials")
     private var calls: [CredentialPlugin: Call] = [:]
-
-    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
 
     func credential(
         from plugin: CredentialPlugin
@@ -67,11 +65,8 @@ actor PluginCredentials {
 
     private func run(_ plugin: CredentialPlugin) async -> Outcome {
         do {
-            guard
-                let credential = CredentialPlugin.Credential(
-                    output: try await output(of: plugin.command)
-                )
-            else {
+            let printed = try await output(of: plugin.command)
+            guard let credential = CredentialPlugin.Credential(output: printed) else {
                 throw CredentialError("it printed no ExecCredential with a token or a certificate")
             }
             return .success(credential)
@@ -116,9 +111,8 @@ actor PluginCredentials {
             throw CredentialError("it took longer than \(DurationText.format(Self.timeout))")
         }
         guard exit != .code(0) else { return printed[.out] ?? [] }
-        let words = String(decoding: printed[.err, default: []].suffix(400), as: UTF8.self).split(
-            whereSeparator: \.isWhitespace
-        )
+        let errors = String(decoding: printed[.err, default: []].suffix(400), as: UTF8.self)
+        let words = errors.split(whereSeparator: \.isWhitespace)
         throw CredentialError(
             words.isEmpty ? "it printed no error message" : words.joined(separator: " ").sanitized
         )
