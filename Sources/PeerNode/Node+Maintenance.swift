@@ -12,6 +12,7 @@ internal import Vocabulary
 extension NodeContext {
     /// How many nodes check maintenance windows, so that store load does not grow with the fleet.
     private static let windowManagers = 3
+    private static let logClosingInterval = Duration.seconds(600)
 
     /// Requests the runs that were skipped by maintenance windows that have ended and are set to
     /// catch up.
@@ -78,7 +79,7 @@ extension NodeContext {
             try await restoredLogs.prune(at: policy.now) {
                 try await readableJobs($0).mapValues(\.spec.keep.age)
             }
-            guard lastClosing + .seconds(600) <= SystemClock.monotonic else { return }
+            guard lastClosing + Self.logClosingInterval <= SystemClock.monotonic else { return }
             try await closeAbandonedLogs()
             lastClosing = SystemClock.monotonic
         }

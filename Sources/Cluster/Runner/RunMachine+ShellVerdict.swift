@@ -3,6 +3,10 @@
 internal import Vocabulary
 
 extension RunMachine.Rules {
+    /// The numbers of SIGXCPU and SIGXFSZ on Linux.
+    private static let cpuTimeSignal: Int32 = 24
+    private static let fileSizeSignal: Int32 = 25
+
     /// The run's final state for this exit code, with the reason if it failed.
     func verdict(forExitCode code: Int32) -> (RunState, Reason?) {
         let isSuccess = successCodes.isEmpty ? code == 0 : successCodes.contains(code)
@@ -33,9 +37,9 @@ extension RunMachine.Rules {
     /// - SeeAlso: setrlimit(2).
     private func limitDescription(forSignal number: Int32) -> String? {
         switch number {
-        case 24:
+        case Self.cpuTimeSignal:
             limits.cpuTime.map { "it used up its limit of \(DurationText.format($0)) of CPU time" }
-        case 25:
+        case Self.fileSizeSignal:
             limits.fileSize.map { "it reached its file size limit of \(SizeText.format($0))" }
         default: nil
         }

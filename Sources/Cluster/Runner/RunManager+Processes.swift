@@ -21,6 +21,10 @@ struct ProcessChecks {
 }
 
 extension RunManager {
+    /// The shortest pause between process checks while orders wait, and the longest at any time.
+    private static let busyCheckPause = Duration.milliseconds(20)
+    private static let longestCheckPause = Duration.milliseconds(100)
+
     /// Queues a process check, with one snapshot for all runs that ask in this turn of the loop.
     ///
     /// Snapshots get slower with more processes, and a burst of runs ends one by one. Checks are
@@ -61,8 +65,8 @@ extension RunManager {
             reapStrays(in: snapshot)
         }
         // While orders wait no freed slot is needed, and ends cost the store less in batches.
-        let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : .milliseconds(20))
-        processes.nextCheck = end + min(pause, .milliseconds(100))
+        let pause = max(begin.duration(to: end) * 9, waiting.isEmpty ? .zero : Self.busyCheckPause)
+        processes.nextCheck = end + min(pause, Self.longestCheckPause)
         reporter.batchingJournalWrites {
             for (run, isGone) in results { handle(isGone ? .treeGone : .treeAlive, for: run) }
         }

@@ -4,6 +4,9 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
+    /// How long a stop waits for each clean-up that the next runner could do as well.
+    private static let cleanupTimeout = Duration.seconds(5)
+
     /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
     /// and their logs closed; later orders are given back.
     ///
@@ -43,12 +46,12 @@ extension RunManager {
 
     /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
     package func awaitRemovals() async {
-        await poll(until: SystemClock.monotonic + .seconds(5)) { !folders.isRemoving }
+        await poll(until: SystemClock.monotonic + Self.cleanupTimeout) { !folders.isRemoving }
     }
 
     /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
     package func stopPodman() async {
-        let deadline = SystemClock.monotonic + .seconds(5)
+        let deadline = SystemClock.monotonic + Self.cleanupTimeout
         await poll(until: deadline) { containers.processIDs.isEmpty }
         guard let cgroup = containers.cgroup else { return }
         cgroup.kill()
@@ -61,7 +64,7 @@ extension RunManager {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
         guard logWriter.logs.isEmpty else {
             // An unresponsive sink must not block shutdown forever.
-            return schedule(after: .seconds(5)) { $0.abandonLogs() }
+            return schedule(after: Self.cleanupTimeout) { $0.abandonLogs() }
         }
         for waiter in exchange(&stopWaiters, with: []) { waiter.resume() }
     }

@@ -6,8 +6,9 @@ package import Vocabulary
 ///
 /// An app is a user's application, and its workers are its processes that poll a node for runs.
 package struct AppTags: Equatable, Sendable {
-    /// The size limit for tags, since a member and all its tags must fit in one datagram.
+    /// The limits on tags, since a member and all its tags must fit in one datagram.
     private static let byteLimit = 600
+    private static let countLimit = 32
 
     private var builds: [AppName: Int] = [:]
     /// When each app lost its last worker on this node; kept for a day.
@@ -34,7 +35,7 @@ package struct AppTags: Equatable, Sendable {
         var size = own.byteCount
         let present = Self.interleaved(builds.map { ($0, $0.tag, "\($1)") })
         let former = Self.interleaved(gone.map { ($0, $0.goneTag, "\($1)") })
-        for (name, value) in present + former where tags.count < 32 {
+        for (name, value) in present + former where tags.count < Self.countLimit {
             let more = name.utf8.count + value.utf8.count
             guard size + more <= Self.byteLimit else { continue }
             size += more

@@ -54,6 +54,7 @@ package actor Completions: EventLoopActor {
     }
 
     private static let batchLimit = 200
+    private static let failuresPerWarning = 10
 
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
@@ -146,13 +147,14 @@ package actor Completions: EventLoopActor {
                 (firstAttempts[lane], failures) = (nil, 0)
                 continue
             }
-            if failures.isMultiple(of: 10) {
+            if failures.isMultiple(of: Self.failuresPerWarning) {
                 log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
             }
             failures += 1
             // After an outage, ends must come before claims: see `OutageRecovery`.
-            let longest = error.isCausedByContent ? 5_000 : 500
-            await Task.pause(for: .milliseconds(min(longest, 50 << min(failures, 7))))
+            let longest: Duration = error.isCausedByContent ? .seconds(5) : .milliseconds(500)
+            let doublings = min(failures, 7)
+            await Task.pause(for: min(longest, .milliseconds(50 << doublings)))
             if Task.isCancelled { return }
         }
         lanes[lane] = nil

@@ -85,6 +85,7 @@ extension DispatchMachine {
     private static let summariesPerAudit = 15
     /// How long this node assumes that a claim without a response may still be committed.
     private static let unconfirmedClaimTimeout = Duration.seconds(30)
+    private static let unconfirmedClaimLimit = 1_000
 
     mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
         switch event {
@@ -107,8 +108,8 @@ extension DispatchMachine {
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
             if isUnknown, let claim = timers.queues.claim(of: job) {
-                timers.unconfirmedClaims =
-                    (timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]).suffix(1_000)
+                let claims = timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]
+                timers.unconfirmedClaims = claims.suffix(Self.unconfirmedClaimLimit)
             }
             timers.queues.recordFailure(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)

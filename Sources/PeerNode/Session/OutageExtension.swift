@@ -37,7 +37,8 @@ struct OutageExtension: Equatable, Sendable {
     }
 
     /// The time until which tasks may go on.
-    var until: MonotonicInstant { min(safeFrom + term * 0.6, renewedAt + max(term, Self.limit)) }
+    var until: MonotonicInstant { min(safeUntil, renewedAt + max(term, Self.limit)) }
+    private var safeUntil: MonotonicInstant { safeFrom + term * SessionSettings.trustedTerms }
 
     mutating func recordRenewal(sentAt: MonotonicInstant) {
         renewedAt = max(renewedAt, sentAt)
@@ -74,7 +75,7 @@ struct OutageExtension: Equatable, Sendable {
     /// It is `nil` if no extension is possible. One that has lapsed is never resumed, because a
     /// takeover may be under way by then.
     func nextQuestion(after now: MonotonicInstant) -> MonotonicInstant? {
-        guard stored != nil, now < until, until == safeFrom + term * 0.6 else { return nil }
+        guard stored != nil, now < until, until == safeUntil else { return nil }
         let due = safeFrom + term * 0.3
         return max(due, askedAt.map { $0 + term / 20 } ?? due)
     }

@@ -242,7 +242,7 @@ package struct SessionMachine: Equatable, Sendable {
 
     /// Extends trust from the time the request was sent, not from when the response arrived.
     private func trust(_ session: SessionID, sentAt: MonotonicInstant) -> Action {
-        .trust(session, until: sentAt + settings.term * 0.6)
+        .trust(session, until: sentAt + settings.term * SessionSettings.trustedTerms)
     }
 
     private mutating func abandon(_ session: SessionID, at now: MonotonicInstant) -> [Action] {
@@ -315,7 +315,8 @@ package struct SessionMachine: Equatable, Sendable {
         var actions: [Action] = []
         let gap = observedAt.map { $0.duration(to: now) } ?? .zero
         observedAt = now
-        let isWritable = wroteAt.map { $0.duration(to: now) <= settings.term * 0.6 } ?? false
+        let trustedTime = settings.term * SessionSettings.trustedTerms
+        let isWritable = wroteAt.map { $0.duration(to: now) <= trustedTime } ?? false
         for view in views where view.id != ours {
             guard view.isLive else {
                 if view.openRuns > 0, ours != nil { actions.append(.takeOver(view.id)) }
@@ -326,7 +327,7 @@ package struct SessionMachine: Equatable, Sendable {
                 observations[view.id] = Observation(beat: view.beat, since: now)
             }
             let silence = observations[view.id]?.since.duration(to: now) ?? .zero
-            if view.isGone || silence > view.term * 1.2 {
+            if view.isGone || silence > view.term * SessionSettings.takeoverTerms {
                 actions.append(.expire(view.id, observed: view.beat))
             }
         }
@@ -398,6 +399,11 @@ extension SessionMachine {
 
 /// The timing of session renewals and liveness checks.
 package struct SessionSettings: Equatable, Sendable {
+    /// For how many terms after a renewal was sent its node relies on the session.
+    static let trustedTerms = 0.6
+    /// For how many terms a session must have stood still before others may take its runs over.
+    static let takeoverTerms = 1.2
+
     /// How long a session may go without a renewal (default 10 s); other nodes expire it after 1.2
     /// times as long.
     package var term = Duration.seconds(10)

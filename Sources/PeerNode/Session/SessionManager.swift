@@ -25,6 +25,9 @@ actor SessionManager: EventLoopActor {
         case nameInUse(StoreError)
     }
 
+    /// The most runs that one transaction takes over.
+    private static let takeoverBatch = 100
+
     nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let identity: NodeIdentity
@@ -179,10 +182,16 @@ actor SessionManager: EventLoopActor {
         let due = Dictionary(grouping: open.filter { $0.values.outageGrace <= age }, by: \.key.job)
         let outcomes = await BatchSplit(due.keys.sorted()).finish { jobs throws(StoreError) in
             let spared = Set(open.map(\.id)).subtracting(jobs.flatMap { due[$0] ?? [] }.map(\.id))
+            let limit = Self.takeoverBatch
             while true {
-                let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
+                let lost = try await store.takeOver(
+                    dead,
+                    by: session,
+                    limit: limit,
+                    sparing: spared
+                )
                 if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
-                if lost.count < 100 { return jobs }
+                if lost.count < limit { return jobs }
             }
         }
         for outcome in outcomes { _ = try outcome.get() }

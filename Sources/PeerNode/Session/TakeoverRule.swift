@@ -36,6 +36,7 @@ struct TakeoverRule: Equatable, Sendable {
             // The margin covers clocks that run at different rates.
             return age - max(list.term, OutageExtension.limit) * 1.2
         }
-        return min(age, (promisedAt[dead] ?? startedAt).duration(to: now) - list.term * 1.2)
+        let sincePromise = (promisedAt[dead] ?? startedAt).duration(to: now)
+        return min(age, sincePromise - list.term * SessionSettings.takeoverTerms)
     }
 }

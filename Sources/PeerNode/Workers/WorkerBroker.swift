@@ -13,6 +13,9 @@ internal import Workers
 /// It tells the dispatcher, which claims runs, of the workers' free slots, and passes their reports
 /// to the runner, which supervises runs. All three share one event loop.
 actor WorkerBroker: EventLoopActor {
+    private static let tickInterval = Duration.milliseconds(250)
+    private static let ticksPerDrainRead = 20
+
     nonisolated let loop: EventLoop
     private let runner: RunnerConnection
     private let registry: AppRegistry
@@ -183,7 +186,7 @@ actor WorkerBroker: EventLoopActor {
 
     private func tickLater(_ count: Int) {
         ticks = count
-        schedule(after: .milliseconds(250)) { $0.tick(count + 1) }
+        schedule(after: Self.tickInterval) { $0.tick(count + 1) }
     }
 
     /// Performs periodic expiry; ticks stop while the node has no workers.
@@ -193,7 +196,8 @@ actor WorkerBroker: EventLoopActor {
         guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
         tickLater(count)
         // Reread the drains, in case a master could not notify this node of one.
-        guard count.isMultiple(of: 20), !exchange(&isReadingDrains, with: true) else { return }
+        guard count.isMultiple(of: Self.ticksPerDrainRead), !exchange(&isReadingDrains, with: true)
+        else { return }
         Task {
             for tenant in machine.drained.keys {
                 await bestEffort { try await readDrains(of: tenant) }

@@ -7,7 +7,9 @@ internal import Vocabulary
 ///
 /// - SeeAlso: subuid(5).
 package enum SubordinateIDs {
+    /// The size of a range and the lowest id in any, as `useradd` chooses them by default.
     private static let count = 65_536
+    private static let lowestID = 100_000
 
     /// The texts of both files on this host.
     package static var tables: [String] {
@@ -33,7 +35,7 @@ package enum SubordinateIDs {
         let names = [user.name, "\(user.userID)"]
         if rows.allSatisfy({ $0.contains { names.contains(String($0[0])) } }) { return nil }
         let ends = rows.joined().map { Int(UInt32($0[1]) ?? 0) + Int(UInt32($0[2]) ?? 0) }
-        let start = max(ends.max() ?? 0, 100_000) + Int(user.userID % 100) * count
+        let start = max(ends.max() ?? 0, lowestID) + Int(user.userID % 100) * count
         return start...start + count - 1
     }
 }

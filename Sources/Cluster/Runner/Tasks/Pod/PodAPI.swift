@@ -28,7 +28,8 @@ enum PodResponse: Equatable, Sendable {
 
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
     init(status: Int, body: Value) {
-        let message = (body["message"]?.string ?? "HTTP \(status)").sanitized.truncated(to: 600)
+        let message = (body["message"]?.string ?? "HTTP \(status)").sanitized
+            .truncated(to: PodDocument.messageLimit)
         let isOfPod = body.text(at: "details.kind") == "pods"
         self =
             switch status {

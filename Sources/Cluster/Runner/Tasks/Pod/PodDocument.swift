@@ -6,6 +6,9 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod.
 struct PodDocument: Equatable, Sendable {
+    /// The length to which a message of Kubernetes is cut before it is quoted.
+    static let messageLimit = 600
+
     let value: Value
 
     var metadata: Metadata { Metadata(value: value["metadata"] ?? .null) }
@@ -136,7 +139,7 @@ struct PodDocument: Equatable, Sendable {
         /// The reason and message together, sanitized for quoting.
         let text: String
 
-        init(_ value: Value) { self.init(value, limit: 600) }
+        init(_ value: Value) { self.init(value, limit: PodDocument.messageLimit) }
 
         init(_ value: Value, limit: Int) {
             let reason = value.text("reason")

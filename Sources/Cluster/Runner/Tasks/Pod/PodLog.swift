@@ -9,6 +9,8 @@ internal import Vocabulary
 struct PodLog {
     /// How much of the kubelet's error is kept.
     private static let errorBytes = 300
+    /// The lengths of a timestamp in RFC 3339, with or without fractions of a second.
+    private static let timeBytes = 20...40
 
     enum Piece: Equatable {
         case text([UInt8])
@@ -81,8 +83,9 @@ struct PodLog {
     private mutating func flush(into text: inout [UInt8]) {
         var line = exchange(&unfinished, with: [])[...]
         if isRestKept == nil {
-            let time = line.prefix(40).prefix { $0 != 0x20 }
-            guard time.count >= 20, time[4] == UInt8(ascii: "-"), time[10] == UInt8(ascii: "T")
+            let time = line.prefix(Self.timeBytes.upperBound).prefix { $0 != UInt8(ascii: " ") }
+            guard Self.timeBytes.contains(time.count), time[4] == UInt8(ascii: "-"),
+                time[10] == UInt8(ascii: "T")
             else {
                 kubeletError =
                     String(decoding: line.prefix(Self.errorBytes), as: UTF8.self).sanitized

@@ -132,7 +132,7 @@ package struct PodState: Equatable, Sendable {
         let crashed = pod.status.initContainers.first {
             (($0.end ?? $0.formerEnd)?.exitCode ?? 0) != 0
         }
-        if let crashed { return crashed.summary.truncated(to: 600) }
+        if let crashed { return crashed.summary.truncated(to: PodDocument.messageLimit) }
         return (waitsWithoutReason ? warning ?? waitReason : waitReason)?.text ?? "Pending"
     }
 

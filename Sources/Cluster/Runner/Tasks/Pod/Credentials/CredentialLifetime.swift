@@ -8,6 +8,8 @@ package import Vocabulary
 /// The time for which a credential is valid, as the credential itself states it.
 package struct CredentialLifetime: Sendable {
     private static let longestNotice = Duration.seconds(14 * 86_400)
+    /// The Unix times that a token may state, which cannot overflow as milliseconds.
+    private static let plausibleSeconds: Range<Int64> = 0..<1 << 37
 
     private let start: Instant
     package let end: Instant
@@ -43,7 +45,7 @@ package struct CredentialLifetime: Sendable {
     }
 
     private static func time(_ claim: Value?) -> Instant? {
-        guard let seconds = claim?.integer, (0..<1 << 37).contains(seconds) else { return nil }
+        guard let seconds = claim?.integer, plausibleSeconds.contains(seconds) else { return nil }
         return Instant(unixMilliseconds: seconds * 1_000)
     }
 }
