@@ -1,6 +1,4 @@
-// Slow background work that callers do not wait for.
-
-/// Handles one request at a time, and keeps only the newest of those that arrive meanwhile.
+/// Handles one request at a time in the background, keeping only the newest of those that wait.
 ///
 /// A slow store therefore blocks nothing else and is queried no faster than it responds, and
 /// responses stay in order.

@@ -95,7 +95,7 @@ extension NodeContext {
         return [.warn(.traces, reasons.spansNotSent(failure), fix: reasons.checkCollector())]
     }
 
-    /// Checks the host rule, the host owner's limits on tasks; returns only problems.
+    /// Checks the host rule; returns only problems.
     private func checkHostRule() async -> [CheckResult] {
         let path = settings.host.ruleFile
         let rule: HostRule

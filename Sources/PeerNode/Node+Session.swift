@@ -1,4 +1,4 @@
-// Saves and resumes a node's session (its proof of life in the store), and closes orphaned runs.
+// Saves and resumes a node's session, and closes orphaned runs.
 
 internal import LockLease
 internal import Membership

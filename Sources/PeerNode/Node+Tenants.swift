@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// What a node advertises that it can run under its host rule, the limits set by the host's owner.
+/// What a node advertises that it can run under its host rule.
 struct HostCapabilities: Equatable, Sendable {
     var served = ServedTenants.all
     var runsContainers = false

@@ -17,9 +17,8 @@ internal import Vocabulary
 
 /// One `rota-node`, from startup to shutdown.
 ///
-/// Its dispatcher claims due runs in the shared store, and its runner, a separate process, executes
-/// them. Its session is its proof of life in the store. Its broker offers runs to workers, the
-/// application processes that poll for them.
+/// Its dispatcher claims due runs in the store, its runner executes them, and its broker offers
+/// runs to workers.
 package struct Node: Sendable {
     let context: NodeContext
     let server: MemberServer

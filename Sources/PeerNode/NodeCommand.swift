@@ -1,5 +1,3 @@
-// The command line of `rota-node`.
-
 internal import API
 internal import MemberAPI
 package import CommandTable

@@ -30,7 +30,6 @@ struct NodeContext: Sendable {
     let holder: LogHolder
     /// Copies new output to a neighbour; `nil` where all nodes keep their logs in one place.
     let copier: LogCopier?
-    /// The connection to the separate process that executes tasks.
     var runner: RunnerConnection
     let completions: Completions
     let spans: SpanExporter?

@@ -1,5 +1,3 @@
-// `rota-node tenant add`: gives a tenant a Unix user and a folder of secrets on this host.
-
 internal import CommandTable
 internal import HostSetup
 internal import Membership
@@ -7,7 +5,7 @@ internal import Platform
 internal import Runner
 internal import Vocabulary
 
-/// Isolates one tenant's tasks on this host; repeating the command adds only what is missing.
+/// `rota-node tenant add`, which isolates a tenant's tasks; repeating it adds only what is missing.
 enum TenantCommand {
     static let command = Command(
         "tenant add",

@@ -1,8 +1,6 @@
-// A dictionary that forgets its oldest entries.
-
 internal import Vocabulary
 
-/// Keeps only the `limit` most recently added entries.
+/// A dictionary that keeps only the `limit` most recently added entries.
 struct BoundedMap<Value> {
     let limit: Int
     private(set) var values: [RunID: Value] = [:]

@@ -1,5 +1,3 @@
-// Deferred calls for actors that run on an event loop.
-
 package import Platform
 package import Vocabulary
 

@@ -1,11 +1,11 @@
-// The runs that a node sends to its runner in one message.
-
 internal import Documents
 internal import LockLease
 internal import Messages
 internal import Vocabulary
 
-/// Small orders of any jobs, encoded as their definitions and a table of what differs between runs.
+/// The small orders, of any jobs, that a node sends to its runner in one message.
+///
+/// They are encoded as their definitions and a table of what differs between runs.
 package struct OrderBatch: Equatable, Sendable {
     private enum Key: String { case definitions, runs }
 

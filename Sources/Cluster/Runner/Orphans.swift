@@ -1,9 +1,7 @@
-// The processes and cgroups left behind by a runner that died.
-
 internal import Platform
 internal import Vocabulary
 
-/// The runs and cgroups of a previous runner, the process that executes a node's tasks.
+/// The runs, processes and cgroups left behind by a runner that died.
 struct Orphans {
     let runs: [RunJournal.Entry]
     /// All cgroups, even of runs that are no longer in the journal but left processes behind.

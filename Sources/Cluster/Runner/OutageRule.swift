@@ -1,7 +1,3 @@
-// Decides when a running task must be stopped because its node cannot reach the store.
-//
-// A node holds its runs under a session, a lease in the store that it must keep renewing.
-
 package import Vocabulary
 
 /// Computes how long a task may outlast a store outage without overlapping a run on another node.

@@ -1,9 +1,7 @@
-// Buffers lines for the log store, keeping the head and the tail on overflow.
-
 internal import LogSink
 internal import Vocabulary
 
-/// The buffered lines of one run.
+/// The lines of one run that are buffered for the log store.
 ///
 /// Within the limit all lines are kept. Beyond it, the first half of the limit and the newest lines
 /// are kept, with a note between them on how many bytes are missing. Each byte is copied once, or

@@ -1,10 +1,8 @@
-// Turns a task's output into batches of timestamped lines for the log.
-
 package import LogSink
 internal import Platform
 package import Vocabulary
 
-/// Splits output into lines and buffers them until they are taken.
+/// Splits a task's output into timestamped lines, and buffers them until they are taken.
 ///
 /// The complete lines of one read are copied together, not one by one. A line longer than 64 KB is
 /// split into pieces, of which only the last has the newline. Memory is bounded: beyond ``limit``

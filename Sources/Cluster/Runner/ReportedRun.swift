@@ -1,8 +1,8 @@
-// A run that has ended, kept by the runner until the store has recorded its outcome.
-
 internal import Vocabulary
 
-/// A run's order and report; a class, since a dictionary would copy a large struct on each read.
+/// The order and report of an ended run, kept until the store has recorded its outcome.
+///
+/// It is a class, since a dictionary would copy a large struct on each read.
 package final class ReportedRun: Sendable {
     package let order: RunOrder
     package let report: RunReport

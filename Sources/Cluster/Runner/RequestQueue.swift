@@ -1,6 +1,4 @@
-// Orders the requests that a node sends to its runner, the process that executes its tasks.
-
-/// Keeps a node's requests in order while large ones are decoded on another thread.
+/// Keeps a node's requests to its runner in order while large ones are decoded on another thread.
 ///
 /// Each request arrives as one line of JSON. Session renewals (`trust`) and kills skip the queue.
 struct RequestQueue {

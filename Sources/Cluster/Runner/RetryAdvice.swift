@@ -1,5 +1,3 @@
-// What a task says about its next attempt.
-
 /// A task's influence on its next attempt; it never adds to the job's `retries`.
 package enum RetryAdvice: Equatable, Sendable {
     case never

@@ -1,7 +1,6 @@
 // The JSON encoding of a node's orders to start or kill a run, and of the runner's outcome reports.
 //
-// The runner is the process that executes a node's tasks. An order carries the grant, which is the
-// store's permission to start the run, and `fence` is the grant's fencing token.
+// An order carries the grant, which is the store's permission to start the run.
 
 internal import Documents
 internal import LockLease

@@ -1,11 +1,10 @@
-// The orders, processes and reports that a runner saves for recovery after a restart.
-
 internal import Documents
 internal import LockLease
 package import Platform
 package import Vocabulary
 
-/// A single file that tracks every run from before its start until the store has recorded its end.
+/// A single file, read after a restart, that tracks every run from before its start until the store
+/// has recorded its end.
 ///
 /// Each step is a line: the order to start (the intent), the run's main process (its leader), and
 /// the report of its outcome. A file for each run would cost nine times as much.

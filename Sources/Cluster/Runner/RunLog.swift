@@ -1,11 +1,9 @@
-// The state of one run's log while it is written to the log store.
-
 internal import LockLease
 internal import LogSink
 internal import Sealing
 internal import Vocabulary
 
-/// The pending writes of one run's log, in order.
+/// The pending writes of one run's log to the log store, in order.
 ///
 /// A failed write is retried at the same offset, so an attempt that did succeed leaves no
 /// duplicates. The backoff grows up to ``longestPause``. The task is not blocked meanwhile: the
@@ -124,7 +122,6 @@ final class RunLog {
         lastPrinted = now
     }
 
-    /// Adds a line of Rota's own.
     func addNote(_ text: String, at wall: Instant) {
         collector.addNote(masked(text), at: wall)
     }

@@ -1,18 +1,15 @@
-// Moves task output to the log in batches, one write at a time and with bounded memory.
-
 internal import LockLease
 internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Writes the logs of a runner's runs to the log store, and keeps them while that fails.
+/// Writes runs' output to the log store in bounded batches, and keeps it while that store fails.
 ///
 /// It is part of its manager's state, and so is used only on the manager's loop.
 final class RunLogWriter {
     /// How long a line may wait to be batched with others.
     static let flushDelay = Duration.milliseconds(50)
-    /// The output buffered for all runs while the log store (sink) fails, and the minimum share per
-    /// run.
+    /// The output buffered for all runs while the log store fails, and the least share of a run.
     private static let outageBytes = 32 << 20
     private static let smallestShare = 16_384
     /// How many abandoned logs are remembered, and how many are closed at a time after recovery.

@@ -1,5 +1,3 @@
-// The state machine of one run, from grant to report, with one escalation for every kind of stop.
-
 internal import Platform
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// Ends orphans: tasks left running when the previous runner (the process that executes them) died.
+// Ends orphans: tasks left running when the previous runner died.
 
 internal import Platform
 internal import Vocabulary

@@ -6,7 +6,6 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// Returns the receiver of the events of `run`'s task.
     func receiver(of run: RunID) -> TaskReceiver {
         { [weak self] event in self?.assumeIsolated { $0.receive(event, of: run) } }
     }

@@ -1,7 +1,6 @@
 // Decides which runs may start or continue, from how long the node's store session is valid.
 //
-// A session is a lease that the node keeps renewing; once it expires, other nodes may take over its
-// runs. The trust is the time until which the latest renewal rules that out.
+// The trust is the time until which the latest renewal rules out a takeover of the node's runs.
 
 internal import LockLease
 internal import Platform

@@ -1,7 +1,6 @@
 // Manages runs that execute in workers (application processes), each under a renewable lease.
 //
-// This code is part of the runner, the process that supervises a node's tasks. `trust` says how
-// long the node's own lease in the store is certain to last, which limits the leases of workers.
+// How long the node's own session is certain to last (`trust`) limits the leases of workers.
 
 internal import LockLease
 internal import LogSink

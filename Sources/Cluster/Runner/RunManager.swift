@@ -1,5 +1,3 @@
-// Carries out the runs of one node: tasks, their output, their ends and their reports.
-
 internal import LockLease
 package import LogSink
 package import Platform

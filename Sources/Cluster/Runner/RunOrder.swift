@@ -1,4 +1,4 @@
-// The start orders and outcome reports between a node and its runner, the process that runs tasks.
+// The start orders and outcome reports between a node and its runner.
 
 package import LockLease
 package import Vocabulary
@@ -112,7 +112,6 @@ package struct RunReport: Equatable, Sendable {
     /// Why it ended as it did, in words; empty for a success.
     package var reason: String { ending.text }
 
-    /// The report of `grant`.
     package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ ending: RunEnding) {
         let (run, key, fence) = (grant.run, grant.key, grant.fence)
         self.init(run: run, key: key, fence: fence, state: state, exit: exit, ending: ending)

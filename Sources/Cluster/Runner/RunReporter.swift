@@ -1,5 +1,3 @@
-// The way of a run's outcome from its end to the store.
-
 internal import LogSink
 internal import Platform
 internal import Vocabulary

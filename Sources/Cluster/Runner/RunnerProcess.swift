@@ -1,11 +1,9 @@
-// The process that runs tasks: it outlives its node, and a restarted node finds it again.
-
 internal import LogSink
 internal import HTTPClient
 package import Platform
 internal import Vocabulary
 
-/// The main routine of a runner process.
+/// The main routine of a runner process, which outlives its node and is found again by the next.
 ///
 /// It is a separate process so that tasks survive when the node crashes, is updated or is killed.
 /// The runner keeps reading their output, enforces their deadlines, and holds their outcomes until

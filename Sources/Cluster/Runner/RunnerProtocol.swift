@@ -5,7 +5,7 @@ package import LogSink
 package import Messages
 package import Vocabulary
 
-/// A message from a node to its runner, the separate process that executes its tasks.
+/// A message from a node to its runner.
 package enum RunnerRequest: Equatable, Sendable {
     /// The first message; the runner responds with its state, ending in ``RunnerEvent/ready``.
     case hello(ProtocolVersions, address: String)

@@ -1,12 +1,10 @@
-// The runner's server for its node; a new connection replaces the previous one.
-
 internal import LockLease
 internal import LogSink
 package import Platform
 internal import Vocabulary
 internal import Workers
 
-/// The socket server of the runner, the separate process that executes a node's tasks.
+/// The runner's socket server for its node; a new connection replaces the previous one.
 ///
 /// It passes the node's requests to the ``RunManager``, which starts and ends the tasks, and sends
 /// the outcome of each run back to the node.

@@ -5,7 +5,7 @@ package import LogSink
 internal import Platform
 package import Vocabulary
 
-/// The settings of a runner, the process that executes a node's tasks.
+/// The settings of a runner.
 package struct RunnerSettings: Sendable {
     package var name: NodeName
     package var dataFolder: String

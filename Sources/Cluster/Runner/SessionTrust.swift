@@ -1,8 +1,6 @@
-// The session whose runs a runner may continue, and for how long.
-
 package import Vocabulary
 
-/// How long a node's session, its renewable proof of life in the store, is certain to stay valid.
+/// The session whose runs a runner may continue, and how long it is certain to stay valid.
 package struct SessionTrust: Equatable, Sendable {
     package let session: SessionID
     /// The time until which runs may start and cannot be taken over.

@@ -1,8 +1,6 @@
-// A job's spec as the orders of its runs refer to it.
-
 package import Vocabulary
 
-/// A spec that any number of orders share.
+/// A job's spec, which any number of orders share.
 ///
 /// An order is copied many times on its way, and copying a spec touches each of its many fields.
 package final class SharedSpec: Equatable, Sendable {

@@ -1,8 +1,8 @@
-// A thread for work whose duration a tenant controls, so that it never blocks an event loop.
-
 package import Platform
 
-/// A helper thread for computations that do not touch an event loop's state.
+/// A thread for work whose duration a tenant controls, so that it never blocks an event loop.
+///
+/// The work must not touch the loop's state.
 package final class SideThread: Sendable {
     private let own: EventLoop
     private let home: EventLoop

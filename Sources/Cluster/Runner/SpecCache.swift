@@ -1,5 +1,3 @@
-// A cache of recently used job specs and their JSON encodings.
-
 internal import Manifests
 internal import Synchronization
 internal import Vocabulary

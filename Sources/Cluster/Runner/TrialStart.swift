@@ -1,9 +1,7 @@
-// Whether this host can start tasks at all, whatever their jobs say.
-
 internal import Platform
 internal import Vocabulary
 
-/// Goes through the steps of a start that depend on the host alone; it may block.
+/// Finds out whether this host can start tasks at all, whatever their jobs say; it may block.
 struct TrialStart: Sendable {
     /// No program can have this path, so the child ends just before it would load one.
     private static let program = "/dev/null/trial"

@@ -1,10 +1,6 @@
-// The gossip tags by which a node advertises the apps that have workers on it.
-
 package import Vocabulary
 
-/// Builds the tags for a node's current and recently departed apps.
-///
-/// An app is a user's application, and its workers are its processes that poll a node for runs.
+/// Builds the gossip tags by which a node advertises its current and recently departed apps.
 package struct AppTags: Equatable, Sendable {
     /// The limits on tags, since a member and all its tags must fit in one datagram.
     private static let byteLimit = 600

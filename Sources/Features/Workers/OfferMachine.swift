@@ -1,8 +1,6 @@
-// A node's workers, and which of them is offered which run.
-
 package import Vocabulary
 
-/// Offers this node's runs to workers (app processes that long-poll for work); performs no I/O.
+/// Decides which of this node's workers is offered which run; performs no I/O.
 ///
 /// Safety does not depend on this state, which is lost on restart: the run's ``WorkerLease``
 /// decides which worker starts it.

@@ -1,5 +1,3 @@
-// Which worker (an application process that executes runs) has a run, and until when.
-
 package import Vocabulary
 
 /// Lets exactly one worker start a run, and accepts that worker's output and result only once.
@@ -43,7 +41,7 @@ package struct WorkerLease: Sendable {
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
     private var hasSentCancellation = false
-    /// Whether a previous runner (the process that supervises runs) may have let a worker start.
+    /// Whether a previous runner may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
     /// When the run ends with ``expiry``, unless a report arrives first.

@@ -1,13 +1,10 @@
-// When a node refuses the polls of a worker that has jobs which only other nodes may run.
-
 internal import Vocabulary
 
 /// Keeps workers moving from node to node, until they find one that may run all of their jobs.
 ///
-/// A worker is an application process that polls for runs, and tries another node if refused. One
-/// with some jobs at this node stays for ``visitTime``, and is then refused once. One with none is
-/// refused at once. If it still comes back after ten seconds, it knows no better node, and gets one
-/// poll, which keeps it healthy and listed.
+/// A worker tries another node if refused. One with some jobs at this node stays for ``visitTime``,
+/// and is then refused once. One with none is refused at once. If it still comes back after ten
+/// seconds, it knows no better node, and gets one poll, which keeps it healthy and listed.
 struct WorkerRedirects: Sendable {
     static let visitTime = Duration.seconds(3)
     private static let searchTime = Duration.seconds(10)

@@ -1,5 +1,3 @@
-// Per-app and per-tenant limits on a node's worker table.
-
 internal import Vocabulary
 
 /// Counts the table entries that connected workers occupy on a node, per app and tenant.

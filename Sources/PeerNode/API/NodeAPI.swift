@@ -1,5 +1,3 @@
-// What a node serves over HTTP: its health, the watch feed, and the logs of its runs.
-
 internal import API
 internal import Membership
 internal import JobList
@@ -10,7 +8,7 @@ internal import MemberAPI
 internal import Runner
 internal import Vocabulary
 
-/// The routes of a node.
+/// What a node serves over HTTP: its health, the watch feed, and the logs of its runs.
 struct NodeAPI: Sendable {
     let node: NodeContext
 

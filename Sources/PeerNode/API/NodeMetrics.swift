@@ -1,5 +1,3 @@
-// A node's Prometheus metrics.
-
 internal import Notifier
 internal import Gossip
 internal import JobList
@@ -10,7 +8,7 @@ internal import Scheduler
 internal import Synchronization
 internal import Vocabulary
 
-/// The node's metrics in the text format 0.0.4.
+/// The node's Prometheus metrics, in the text format 0.0.4.
 enum NodeMetrics {
     static func text(of node: NodeContext) async -> String {
         let isStoreUp = await node.storeProbe.isUp(node.store)

@@ -1,5 +1,3 @@
-// Replication of this node's run logs to one neighbour, so that they survive the loss of this node.
-
 internal import Documents
 internal import HTTPClient
 internal import LockLease
@@ -10,7 +8,7 @@ internal import Runner
 internal import Synchronization
 internal import Vocabulary
 
-/// Copies new log output to a neighbour once a second, batching short logs.
+/// Copies new log output to a neighbour once a second, so that it survives the loss of this node.
 final class LogCopier: Sendable {
     /// A node that can receive log copies.
     struct Neighbour: Equatable, Sendable {

@@ -1,9 +1,7 @@
-// Copies of other nodes' logs, in a file of their own.
-
 internal import LogSink
 internal import Vocabulary
 
-/// Stores the log copies that neighbours send.
+/// Stores the log copies that neighbours send, in a file of their own.
 struct LogCopies: Sendable {
     /// How many copies are kept beyond a job's `keep.runs`, since they may come from several nodes.
     static let margin = 1_000

@@ -1,5 +1,3 @@
-// The run logs on this node's disk, and the routes by which other nodes query and add to them.
-
 internal import LogSink
 internal import MemberAPI
 internal import Membership
@@ -7,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Gives access to this node's own logs, its copies of others' logs, and logs from backups.
+/// Lets nodes query and add to this node's own logs, its copies of others', and logs from backups.
 ///
 /// A log's origin is the node that wrote it, and its holders are the nodes that store it.
 final class LogHolder: Sendable {

@@ -1,5 +1,3 @@
-// Keeps each log on two nodes while hosts come and go.
-
 internal import Gossip
 internal import LockLease
 internal import LogSink
@@ -8,7 +6,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Copies the run logs on this node to other nodes, if too few nodes hold them.
+/// Keeps each log on two nodes while hosts come and go, by copying those that are on this node.
 ///
 /// Logs are grouped by origin, the node that wrote them, and an origin's candidates are the nodes
 /// that may store its logs. Nothing records who holds a log. The candidates are asked, so any step

@@ -1,5 +1,3 @@
-// The logs that still have to be copied, and the progress of each.
-
 internal import Vocabulary
 
 /// The runs of a node whose output is not yet fully copied to its neighbour.

@@ -1,12 +1,10 @@
-// The logs of a backup, in a file of their own.
-
 internal import LogSink
 internal import MemberAPI
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Stores the logs that a restore sends to this node.
+/// Stores the logs that a restore sends to this node, in a file of their own.
 ///
 /// A restored log has no original, so it is kept separately from neighbours' copies, which are
 /// deleted when space is short.

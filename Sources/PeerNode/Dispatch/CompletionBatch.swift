@@ -1,5 +1,3 @@
-// Batching of run completions.
-
 internal import Runner
 
 /// Collects finished runs on a busy node, so that one commit records them and one claim refills

@@ -1,11 +1,9 @@
-// Delivery of run completions to the store, batched and retried until they are recorded.
-
 package import LockLease
 package import Platform
 internal import Runner
 package import Vocabulary
 
-/// Sends completions to the store, keeping each until the store has acknowledged it.
+/// Sends completions to the store in batches, retrying each until the store has acknowledged it.
 ///
 /// Completions wait in independent queues, called lanes: one for plain jobs, one for each tenant's
 /// chains, shards and pools, and one for each job's timers.

@@ -1,6 +1,6 @@
 // Counts how many more runs a node accepts. Each run takes one of its slots, unless it executes in
-// a worker (an application process that polls for runs). An approval and a slow HTTP call give
-// their slots back. Quick calls do not, which limits how many results a dying host loses.
+// a worker. An approval and a slow HTTP call give their slots back. Quick calls do not, which
+// limits how many results a dying host loses.
 
 internal import Scheduler
 internal import Vocabulary

@@ -41,7 +41,7 @@ package enum TimerAction: Sendable {
 /// The timer state of a ``DispatchMachine``.
 ///
 /// The summary is the store's periodically read overview of all jobs' timers. An audit reads one
-/// job's running timers. The session is this node's proof of life in the store.
+/// job's running timers.
 struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator

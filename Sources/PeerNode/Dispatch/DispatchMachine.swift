@@ -22,7 +22,7 @@ package struct DispatchMachine: Sendable {
         case scheduler(SchedulerEvent)
         /// The pending starts that may be claimed now, and each job's number of pending starts.
         case pendingStarts([PendingStart], waiting: [UID: Int])
-        /// This node's session (its proof of life in the store), if any, and how long it is valid.
+        /// This node's session, if any, and how long it is valid.
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)

@@ -1,5 +1,3 @@
-// Performs the actions of `DispatchMachine`: claims runs at the store, and starts those granted.
-
 package import JobList
 package import LockLease
 internal import Operations
@@ -8,7 +6,7 @@ package import Runner
 package import Scheduler
 package import Vocabulary
 
-/// Competes with the other nodes to claim due runs in the store, and starts those it is granted.
+/// Performs the actions of ``DispatchMachine``: competes for due runs, and starts those granted.
 package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
@@ -146,7 +144,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// Whether this process claimed `run` but never received a response that it had won.
     func isUnconfirmed(_ run: RunID) -> Bool { machine.unconfirmedRuns.contains(run) }
 
-    /// This node's session (its proof of life in the store), while it is certain to be alive.
+    /// This node's session, while it is certain to be alive.
     var trustedSession: SessionID? { isTrusted ? machine.session : nil }
 
     /// Whether the session may be relied on right now.

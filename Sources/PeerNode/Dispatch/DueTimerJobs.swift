@@ -1,9 +1,7 @@
-// An index of the jobs whose timers a node will claim, so that it can find the next at once.
-
 internal import Platform
 internal import Vocabulary
 
-/// Orders jobs by when they become due, and those that are due by when they were last served.
+/// Orders the jobs with timers to claim by when they become due, and then by their last turn.
 ///
 /// Due jobs are grouped by the slots that they compete for: those of an app's workers, or the
 /// node's own, for which the app is `nil`.

@@ -1,11 +1,7 @@
-// The data that a node looks up about the jobs of its open runs.
-
 package import JobList
 package import Vocabulary
 
 /// A lookup of running jobs and their chains, used to predict when a conflicting run could start.
-///
-/// A chain is a set of jobs linked by `after`, in which a follower waits for its upstream jobs.
 package struct JobSurvey: Sendable {
     /// The queried jobs, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]

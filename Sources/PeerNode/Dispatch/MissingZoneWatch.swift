@@ -1,8 +1,6 @@
-// Time zones that jobs name and this host lacks.
-
 package import Vocabulary
 
-/// Tracks missing time zones, reports each once, and decides when to check for them again.
+/// Tracks the jobs' time zones that this host lacks: reports each once, and times the next check.
 package struct MissingZoneWatch: Sendable {
     private static let interval = Duration.seconds(10)
 

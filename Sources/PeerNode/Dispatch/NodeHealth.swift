@@ -16,7 +16,7 @@ final class NodeHealth: Sendable {
         var areClocksSplit = false
         /// The most common time zone data release, if this node's is different.
         var otherZoneData: String?
-        /// Whether the runner, the process that executes this node's tasks, is not responding.
+        /// Whether the runner is not responding.
         var isRunnerUnresponsive = false
         /// Why the host can start no tasks, as the runner reports it.
         var hostError: String?

@@ -1,5 +1,3 @@
-// What a node remembers of a run between its claim and its end.
-
 internal import LockLease
 internal import Manifests
 internal import Runner

@@ -1,8 +1,6 @@
-// When a node claims again after an outage of the store.
-
 internal import Vocabulary
 
-/// Gives all nodes a moment to record the runs that have ended during an outage.
+/// Delays claims after an outage of the store, so that all nodes can first record ended runs.
 ///
 /// The store still counts those as running, and would skip their jobs' next runs as overlapping.
 struct OutageRecovery: Sendable {

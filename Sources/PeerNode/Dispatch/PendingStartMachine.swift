@@ -1,5 +1,3 @@
-// When a node asks the store for pending starts, such as retries and manual starts.
-
 package import LockLease
 package import Vocabulary
 

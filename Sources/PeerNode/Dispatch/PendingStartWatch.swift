@@ -1,10 +1,8 @@
-// Performs the store queries that `PendingStartMachine` asks for.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Fetches pending starts, such as retries and manual starts, for the scheduler.
+/// Fetches pending starts for the scheduler, whenever ``PendingStartMachine`` asks for that.
 struct PendingStartWatch: Sendable {
     private let events = Mailbox<PendingStartMachine.Event>()
 

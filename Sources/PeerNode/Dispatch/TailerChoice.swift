@@ -1,5 +1,3 @@
-// Which members fetch new edits from the store at once.
-
 package import Vocabulary
 
 /// Chooses the tailers: the few members that poll the store for edits and gossip them to the rest.

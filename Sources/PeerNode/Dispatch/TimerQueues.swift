@@ -1,5 +1,3 @@
-// When a node asks the store for each job's timers, the one-off runs that applications schedule.
-
 internal import LockLease
 internal import Scheduler
 internal import Vocabulary

@@ -1,8 +1,6 @@
-// Where runs that only wait for somebody else are counted, instead of in the node's slots.
-
 internal import Vocabulary
 
-/// A limited number of places for approvals, or for HTTP calls that wait for slow servers.
+/// A limited number of places in which approvals, or slow HTTP calls, wait without a slot.
 ///
 /// A run for which its job's share has no room keeps its slot until it has.
 struct WaitingPlaces: Sendable {

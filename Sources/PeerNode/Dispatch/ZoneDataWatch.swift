@@ -1,5 +1,3 @@
-// Whether all nodes read the same time zone database.
-
 internal import Membership
 package import Vocabulary
 

@@ -1,5 +1,3 @@
-// Matches a runner's responses with the requests that wait for them.
-
 internal import Messages
 internal import Runner
 internal import Vocabulary

@@ -1,10 +1,8 @@
-// The orders that a node has not yet sent to its runner.
-
 internal import LockLease
 internal import Runner
 internal import Vocabulary
 
-/// Sends orders to start runs to the runner process a few at a time, round robin by tenant.
+/// Holds the orders not yet sent to the runner, and sends a few at a time, round robin by tenant.
 ///
 /// Nothing can overtake data already on the connection, so orders wait here, where session renewals
 /// and kills can pass them. The runner must acknowledge every ``window`` bytes.

@@ -1,5 +1,3 @@
-// The command line of the runner, the separate `rota-node` process that executes tasks.
-
 internal import CommandTable
 internal import HostSetup
 internal import MemberAPI

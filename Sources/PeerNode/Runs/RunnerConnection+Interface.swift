@@ -1,4 +1,4 @@
-// The inputs and outputs of a node's connection to its runner, the process that executes tasks.
+// The inputs and outputs of a node's connection to its runner.
 
 package import Platform
 package import Runner
@@ -32,7 +32,7 @@ extension RunnerConnection {
     package struct Requirements: Sendable {
         /// The path of the node's host rule.
         var ruleFile = RunnerHost.standardRulePath
-        /// Whether the host rule, the owner's limits on tasks, may require keeping tenants apart.
+        /// Whether the host rule may require keeping tenants apart.
         var isolatesTenants: @Sendable () -> Bool = { false }
         /// Whether to stop an idle runner of an older release; one under systemd exits by itself.
         var replacesOlderRelease = false

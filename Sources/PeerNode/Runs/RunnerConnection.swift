@@ -1,5 +1,3 @@
-// The node's connection to its runner, which finds or starts it and never loses an order.
-
 internal import LockLease
 internal import LogSink
 internal import Messages
@@ -8,7 +6,7 @@ package import Runner
 package import Vocabulary
 internal import Workers
 
-/// Sends orders to the runner, the process that executes tasks, and receives their reports.
+/// Finds or starts the node's runner, sends it orders, and receives their reports.
 ///
 /// An order is kept until its report arrives. After a reconnect the runner lists its runs; any
 /// other order was never started and is resent. Reports repeat until ``acknowledge(_:)``.

@@ -1,5 +1,3 @@
-// The phases of a node's connection to its runner, and the transitions between them.
-
 internal import Platform
 
 /// Where a ``RunnerConnection`` stands; `failures` counts the attempts since a runner was ready.

@@ -1,5 +1,3 @@
-// Liveness detection for a node's runner, the process that executes its tasks.
-
 /// Counts the node's checks since its runner last sent anything; pure.
 ///
 /// It counts checks rather than seconds, so that a stalled node does not blame its runner.

@@ -1,10 +1,8 @@
-// How a runner that has outlived its node differs from one that the node would start now.
-
 internal import API
 internal import MemberAPI
 internal import Vocabulary
 
-/// What is outdated about the runner, the process that executes a node's tasks.
+/// How a runner that has outlived its node differs from one that the node would start now.
 enum RunnerMismatch: Equatable, Sendable {
     /// The runner is of an earlier release; those before 0.3.0 cannot isolate tenants.
     case olderRelease(canIsolateTenants: Bool)

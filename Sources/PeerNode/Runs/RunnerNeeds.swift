@@ -1,5 +1,5 @@
-// Detects jobs and messages that an old runner (the process that executes tasks) cannot parse. A
-// runner of release 0.2.0 may still be running after its node was upgraded.
+// Detects jobs and messages that an old runner cannot parse. A runner of release 0.2.0 may still be
+// running after its node was upgraded.
 
 internal import Gossip
 internal import Messages

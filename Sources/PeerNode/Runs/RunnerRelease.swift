@@ -1,9 +1,7 @@
-// What a node knows of its runner from the handshake.
-
 internal import Runner
 internal import Vocabulary
 
-/// The protocol versions and the host rule of a runner, beside those of this node.
+/// The protocol versions and the host rule that a runner has named in the handshake.
 struct RunnerRelease {
     /// The newest protocol version that the runner speaks.
     let version: Int64

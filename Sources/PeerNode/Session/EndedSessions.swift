@@ -1,5 +1,3 @@
-// How long ago other nodes' sessions, their proofs of life in the store, ended.
-
 internal import Vocabulary
 
 /// Tracks how long ago sessions ended, as their runs may continue for a grace period after that.

@@ -1,5 +1,3 @@
-// Cleanup of runs that this node has claimed but is not tracking.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary

@@ -1,14 +1,12 @@
-// Lets tasks go on while the store is away for every node, as in a failover.
-//
-// A node that cannot renew its session asks its peers. Each one that has lost the store too
-// promises not to take the node's runs over for 1.2 terms. Once all have promised, the node is as
-// safe as after a renewal. It lists those peers in the store beforehand, and a node that is not on
-// that list waits for longer than any extension lasts.
-
 internal import LockLease
 internal import Vocabulary
 
-/// Decides for how long the tasks of this node's session may go on without a renewal.
+/// Decides for how long this session's tasks may go on while no node has the store.
+///
+/// A node that cannot renew its session asks its peers. Each one that has lost the store too
+/// promises not to take the node's runs over for 1.2 terms. Once all have promised, the node is as
+/// safe as after a renewal. It lists those peers in the store beforehand, and a node that is not on
+/// that list waits for longer than any extension lasts.
 struct OutageExtension: Equatable, Sendable {
     /// For how long after the last renewal the tasks can go on at most.
     static let limit = Duration.seconds(300)

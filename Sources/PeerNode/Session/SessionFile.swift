@@ -5,7 +5,7 @@ internal import Platform
 internal import Runner
 internal import Vocabulary
 
-/// The file in which a node records its session, its renewable proof of life in the store.
+/// The file in which a node records its session.
 ///
 /// A session is resumed only on the same boot of the same machine, with the same store, and once
 /// the process that held it is gone, so a copy of the folder elsewhere resumes nothing.

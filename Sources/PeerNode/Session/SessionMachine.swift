@@ -3,7 +3,7 @@
 package import LockLease
 package import Vocabulary
 
-/// Keeps this node's session, its proof of life in the store, and detects dead sessions of others.
+/// Keeps this node's session and detects dead sessions of others.
 ///
 /// ```text
 ///           opened              refused

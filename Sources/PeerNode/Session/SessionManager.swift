@@ -1,15 +1,10 @@
-// Turns the actions of `SessionMachine` into calls to the store.
-
 internal import Gossip
 internal import LockLease
 internal import Platform
 internal import Runner
 internal import Vocabulary
 
-/// Maintains this node's session, and expires the sessions of dead nodes.
-///
-/// A session is a node's proof of life in the store, which it must keep renewing. Once it has
-/// expired, another node takes over its open runs.
+/// Maintains this node's session and expires those of dead nodes, as ``SessionMachine`` decides.
 actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
     enum Update: Sendable {

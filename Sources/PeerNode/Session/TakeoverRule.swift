@@ -1,9 +1,7 @@
-// When the runs of a dead session are certain to have stopped, despite an ``OutageExtension``.
-
 internal import LockLease
 internal import Vocabulary
 
-/// Decides when this node may take over the runs of a session that has ended.
+/// Decides when an ended session's runs have certainly stopped, despite an ``OutageExtension``.
 struct TakeoverRule: Equatable, Sendable {
     /// The sessions that this process holds or has held, and the last ones of its data folder.
     var ownSessions: Set<SessionID> = []

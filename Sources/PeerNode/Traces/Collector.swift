@@ -1,11 +1,9 @@
-// The destination of exported trace spans.
-
 internal import HTTPClient
 internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// A server that takes OTLP over HTTP.
+/// The destination of exported trace spans: a server that takes OTLP over HTTP.
 struct Collector: Sendable {
     private typealias Headers = [(name: String, value: String)]
 

@@ -1,5 +1,3 @@
-// The response to a worker's poll.
-
 internal import Documents
 internal import HTTPService
 internal import Synchronization

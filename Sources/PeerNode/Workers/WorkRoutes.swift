@@ -1,5 +1,3 @@
-// The endpoints by which workers (application processes) poll for runs and report on them.
-
 internal import API
 internal import Documents
 internal import Fields
@@ -16,7 +14,9 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// The routes of `docs/reference/worker-protocol.md`, and the internal routes that support them.
+/// The routes by which workers poll and report, and the internal routes that support them.
+///
+/// - SeeAlso: `docs/reference/worker-protocol.md`.
 final class WorkRoutes: Sendable {
     /// How many runs' nodes are remembered.
     private static let ownerCacheLimit = 10_000

@@ -1,5 +1,3 @@
-// The node endpoints with which an application starts its jobs and reads their results.
-
 internal import API
 internal import HTTPService
 internal import MemberAPI
@@ -7,7 +5,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `POST /v1/work:start` and `POST /v1/work:result`.
+/// The routes with which an application starts its jobs and reads their results.
 struct WorkStartRoutes: Sendable {
     /// How long after its end a run counts as running while its log, with the results, is missing.
     private static let logGrace = Duration.seconds(10)

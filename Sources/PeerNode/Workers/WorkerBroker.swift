@@ -1,5 +1,3 @@
-// Performs the actions of `OfferMachine`, which decides which polling worker is offered which run.
-
 internal import LockLease
 internal import Operations
 internal import Platform
@@ -8,10 +6,10 @@ internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
-/// Connects workers, the application processes that poll for runs, to the rest of the node.
+/// Connects workers to the rest of the node, by performing the actions of ``OfferMachine``.
 ///
-/// It tells the dispatcher, which claims runs, of the workers' free slots, and passes their reports
-/// to the runner, which supervises runs. All three share one event loop.
+/// It tells the dispatcher of the workers' free slots, and passes their reports to the runner. All
+/// three share one event loop.
 actor WorkerBroker: EventLoopActor {
     private static let tickInterval = Duration.milliseconds(250)
     private static let ticksPerDrainRead = 20

@@ -1,4 +1,4 @@
-// Finds where a host rule (the owner's limits on tasks) isolates tenants less than expected.
+// Finds where a host rule isolates tenants less than expected.
 
 internal import Vocabulary
 

@@ -1,9 +1,7 @@
-// Preserves tenant isolation while the host rule's file is being saved.
-
 internal import Synchronization
 package import Vocabulary
 
-/// Remembers the last host rule (the owner's limits on tasks) that isolated tenants.
+/// Remembers the last host rule that isolated tenants, for the time in which its file is saved.
 ///
 /// An editor truncates or renames a file before writing it. Having no rule for that moment would
 /// expose every tenant's secrets to the others.

@@ -1,9 +1,7 @@
-// The file with a host's rule, trusted only if nobody else can write it.
-
 internal import Platform
 internal import Vocabulary
 
-/// Reads the host rule, the file in which a host's owner restricts what tasks may do.
+/// Reads the host rule's file, which is trusted only if nobody else can write it.
 package enum HostRuleFile {
     /// The rule in the file at `path`, or `nil` if there is no file.
     ///

@@ -1,6 +1,4 @@
 // Parses a host rule, which has one keyword and its values per line.
-//
-// The host rule is the file in which a host's owner restricts what tasks may do there.
 
 internal import Manifests
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// Variables that change which code a program runs.
-
 /// The environment variables that can make a harmless program run other code.
 ///
 /// No such list is complete; an owner who allows programs knows best which of them run scripts.

@@ -1,10 +1,8 @@
-// Records as a run a ping: a request by which work outside Rota reports its outcome.
-
 internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// A task that prints a ping's text and ends with the outcome that the ping reported.
+/// A task that prints a ping's text, and ends with the outcome that work outside Rota reported.
 struct PingRecord: ProcesslessTask {
     init(_ inputs: [String: String], on loop: EventLoop, receive: @escaping TaskReceiver) {
         loop.call {

@@ -1,9 +1,7 @@
-// The values of the secrets that a job names, found on this node.
-
 internal import Platform
 package import Vocabulary
 
-/// Reads secret files, but only below the folders that the node's owner has configured.
+/// Finds a job's secrets, reading files only below the folders that the node's owner configured.
 ///
 /// Values go only to the task and the log's mask, never into errors, records or the job list.
 package struct SecretResolver: Equatable, Sendable {

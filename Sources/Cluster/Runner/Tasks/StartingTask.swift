@@ -1,11 +1,11 @@
-// What stands for a task while another thread prepares and starts it.
-
 internal import LockLease
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A task that may be waiting for a mount or for the name service; it can be ended like any other.
+/// Stands for a task while another thread starts it, and can be ended like any other.
+///
+/// The start may be waiting for a mount or for the name service.
 final class StartingTask: RunningTask {
     private enum Awaited {
         case paths([String])

@@ -1,10 +1,8 @@
-// The environment variables and headers that describe a run to its task.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Environment variables and headers for one run.
+/// The environment variables and headers that describe a run to its task.
 enum TaskVariables {
     /// The variable that names the folder with a run's script and files.
     static let folder = "ROTA_FILES"

@@ -1,10 +1,8 @@
-// Calls podman for all runs of a runner, and ensures that no container is left behind.
-
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Runs podman commands; called only on the event loop of ``RunManager``.
+/// Runs podman for all runs and leaves no container behind; called only on the runner's loop.
 ///
 /// Podman's processes have a cgroup separate from the runs', so killing a run never hits the
 /// process that records a container's exit, or the one that a user's containers share. A marker

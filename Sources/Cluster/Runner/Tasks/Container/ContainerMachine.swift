@@ -1,9 +1,7 @@
-// The state machine of one container, from the image lookup to removal.
-
 internal import Platform
 internal import Vocabulary
 
-/// Decides which podman call comes next; only one runs at a time.
+/// Decides which podman call comes next, from the image lookup to removal; one runs at a time.
 ///
 /// Each step is a separate call, so that podman's failures are never mistaken for the task's exit
 /// code. The end is reported once, and anything that may have been created is then removed.

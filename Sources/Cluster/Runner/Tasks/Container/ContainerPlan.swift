@@ -1,5 +1,3 @@
-// The podman commands for one container.
-
 internal import Documents
 internal import Platform
 internal import Vocabulary

@@ -1,11 +1,9 @@
-// Container tasks: makes the podman calls that the state machine `ContainerMachine` asks for.
-
 internal import LogSink
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A running container task.
+/// A running container task, which makes the podman calls that ``ContainerMachine`` asks for.
 ///
 /// The kernel proves its end, not podman: when the first process of a PID namespace has ended, all
 /// others have too.

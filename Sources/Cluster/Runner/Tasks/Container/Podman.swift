@@ -1,9 +1,7 @@
-// Builds podman commands and parses their output.
-
 internal import Platform
 internal import Vocabulary
 
-/// The program that runs containers, from version 4.3 on.
+/// The commands and the output of the program that runs containers, from version 4.3 on.
 ///
 /// - SeeAlso: podman(1).
 package enum Podman {

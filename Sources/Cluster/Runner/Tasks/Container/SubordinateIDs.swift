@@ -1,9 +1,7 @@
-// The subordinate id ranges to which the users inside a user's containers are mapped.
-
 package import Platform
 internal import Vocabulary
 
-/// Reads `/etc/subuid` and `/etc/subgid`.
+/// Reads `/etc/subuid` and `/etc/subgid`, the ids to which users inside containers are mapped.
 ///
 /// - SeeAlso: subuid(5).
 package enum SubordinateIDs {

@@ -1,10 +1,8 @@
-// Interprets the responses of an XXL-JOB executor; pure.
-
 internal import Documents
 internal import HTTPClient
 internal import Vocabulary
 
-/// The outcome of one request to an executor.
+/// The outcome of one request to an XXL-JOB executor.
 struct ExecutorResponse: Sendable {
     let result: Result<HTTPClientResponse, HTTPClientError>
     /// The parsed response body; null if it is missing or not JSON.

@@ -1,12 +1,10 @@
-// A run in an executor: an application that takes jobs by the protocol of the scheduler XXL-JOB.
-
 internal import HTTPClient
 internal import LogSink
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Starts the run once, copies its log, and ends on its callback or when the executor goes silent.
+/// A run in an XXL-JOB executor: started once, with its log copied until a callback or silence.
 final class ExecutorRun: ProcesslessTask {
     private struct State {
         var outcome: CallbackOutcome?

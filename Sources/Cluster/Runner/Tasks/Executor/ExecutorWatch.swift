@@ -1,5 +1,3 @@
-// How long a run at an executor waits for its callback; pure.
-
 internal import Vocabulary
 
 /// Decides when to stop waiting for an XXL-JOB executor to call back with a run's outcome.

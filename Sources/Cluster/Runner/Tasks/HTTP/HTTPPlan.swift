@@ -1,12 +1,10 @@
-// Which requests an HTTP task makes: the first, its fallbacks, and where redirects lead.
-
 internal import Documents
 internal import HTTPClient
 internal import Messages
 internal import Sealing
 internal import Vocabulary
 
-/// The requests of one run, one after the other.
+/// The requests of one run in turn: the first, its fallbacks, and where redirects lead.
 struct HTTPPlan {
     /// The header with the URL to call when asynchronous work ends.
     static let callbackHeader = "Rota-Callback"

@@ -1,5 +1,3 @@
-// HTTP tasks: one request, whose response is the run's output.
-
 internal import LogSink
 internal import HTTPClient
 internal import Messages
@@ -7,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A request in flight, or the asynchronous work that it started on a server.
+/// A request whose response is the run's output, or the asynchronous work that it started.
 ///
 /// TERM cancels the request; KILL abandons it, whether or not the client has noticed. For
 /// asynchronous work, TERM notifies the server if it provided a location.

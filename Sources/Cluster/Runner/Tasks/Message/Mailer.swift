@@ -1,11 +1,9 @@
-// Hands mail to the host's sendmail, with no more rights than the tenant's tasks have.
-
 internal import Messages
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Calls sendmail(8) as cron does.
+/// Calls sendmail(8) as cron does, with no more rights than the tenant's tasks have.
 struct Mailer: Sendable {
     /// How much of the end of sendmail's output is kept for a message.
     private static let outputBytes = 400

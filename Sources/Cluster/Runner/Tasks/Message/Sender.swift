@@ -1,12 +1,11 @@
-// Makes a delivery attempt for the node, which may not read secrets or start programs itself.
-
 internal import HTTPClient
 internal import Messages
 internal import Platform
 internal import Spreadsheet
 internal import Vocabulary
 
-/// Sends one message through its channel, such as a chat or a mail server.
+/// Sends one message through its channel, such as a chat or a mail server, for a node, which may
+/// not read secrets or start programs itself.
 ///
 /// The host's rules on secrets, programs and addresses apply, as for a task of the same tenant.
 struct Sender: Sendable {

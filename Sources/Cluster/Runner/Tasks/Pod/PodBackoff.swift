@@ -1,8 +1,6 @@
-// The pauses between repeated requests to Kubernetes.
-
 internal import Vocabulary
 
-/// Pauses that double from one second up to a limit, each randomly shortened by up to half.
+/// Pauses between requests, doubling from a second to a limit and randomly cut by up to half.
 struct PodBackoff: Sendable {
     private let limit: Duration
     private var ceiling = Duration.seconds(1)

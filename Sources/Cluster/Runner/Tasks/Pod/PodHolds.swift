@@ -1,8 +1,6 @@
-// The requests that Kubernetes would refuse for now.
-
 internal import Vocabulary
 
-/// The times before which each kind of request is not sent to a namespace.
+/// The times before which each kind of request is not sent, since Kubernetes would refuse it.
 struct PodHolds: Sendable {
     /// Kinds are held separately, so that a busy log or a full quota delays no kill.
     enum Kind: Hashable, Sendable {

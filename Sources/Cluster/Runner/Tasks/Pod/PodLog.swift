@@ -1,8 +1,6 @@
-// Assembles a container's log from several reads.
-
 internal import Vocabulary
 
-/// Strips the timestamps from a container's lines, and uses them to drop duplicates.
+/// Joins several reads of a container's log, stripping timestamps and dropping duplicates by them.
 ///
 /// A read ends when the kubelet, Kubernetes' agent on the Pod's machine, rotates the log file. The
 /// next read overlaps it on purpose: if no known line comes again, some may have been missed.

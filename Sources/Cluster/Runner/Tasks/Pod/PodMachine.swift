@@ -1,8 +1,6 @@
-// The state machine of one Pod, as one node sees it.
-
 internal import Vocabulary
 
-/// Decides the next request to Kubernetes, and when the run is over.
+/// Decides a node's next request to Kubernetes about one Pod, and when the run is over.
 ///
 /// A Pod is created with a scheduling gate, which is opened by the Pod's uid. Once a Pod may be
 /// running, only Kubernetes or a person ends the run. Every wait has a deadline and a second way,

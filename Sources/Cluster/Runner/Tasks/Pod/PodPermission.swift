@@ -1,8 +1,6 @@
-// The permissions that Rota needs in a Kubernetes namespace.
-
 internal import Vocabulary
 
-/// A verb and a resource, as in the rule of a Role.
+/// What Rota must be allowed in a namespace: a verb and a resource, as in the rule of a Role.
 ///
 /// - SeeAlso: Kubernetes API reference, authorization.k8s.io/v1 SelfSubjectAccessReview.
 package struct PodPermission: Hashable, Sendable, CustomStringConvertible {

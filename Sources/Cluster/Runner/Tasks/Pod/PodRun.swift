@@ -1,5 +1,3 @@
-// Pod tasks: performs the actions of `PodMachine`, and copies the log.
-
 internal import HTTPClient
 internal import LockLease
 internal import LogSink
@@ -7,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A Pod that this runner watches; releasing it does nothing to the Pod.
+/// Performs the actions of ``PodMachine`` and copies the log; releasing it leaves the Pod alone.
 final class PodRun: ProcesslessTask {
     /// Returns the result of its argument, or `false` unless this node certainly owns the run.
     ///

@@ -1,5 +1,3 @@
-// Interprets a Pod's document.
-
 internal import Documents
 internal import Fields
 internal import Platform

@@ -1,5 +1,3 @@
-// Detects statements that cause an implicit commit in some databases.
-
 internal import Vocabulary
 
 /// The keywords of DDL statements, before which MySQL, MariaDB, Oracle and others commit.

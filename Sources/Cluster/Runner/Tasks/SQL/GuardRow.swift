@@ -1,12 +1,10 @@
-// The row that makes the effect of an SQL task happen at most once.
-
 internal import Documents
 internal import LockLease
 internal import ODBC
 internal import Sealing
 internal import Vocabulary
 
-/// A row in the target database's `rota_guard` table, which records that a run has committed.
+/// A row in the target database's `rota_guard` table, by which a task takes effect at most once.
 ///
 /// The row is written in the task's own transaction, so it exists if and only if the effect does.
 /// It is keyed by scheduled time rather than by attempt, so the database itself rejects a second
@@ -20,7 +18,6 @@ struct GuardRow: Equatable {
     let job: String
     /// The scheduled time, followed by the shard or timer if several runs share that time.
     let scheduledTime: String
-    /// The fencing token, a number that grows with each claim of the job.
     let fence: Int64
     let run: String
 

@@ -1,10 +1,8 @@
-// The work of an SQL task that turns the rows of an outbox table into timers.
-
 internal import ODBC
 internal import Platform
 internal import Vocabulary
 
-/// Reads rows, has the node apply them, and deletes them, for as long as its run lasts.
+/// Reads an outbox's rows, has the node turn them into timers, and deletes them, while it runs.
 ///
 /// Each statement commits by itself, so no lock is held while the node works. After a crash the
 /// rows are sent again, which changes nothing. No position is kept, so a late commit is not missed.

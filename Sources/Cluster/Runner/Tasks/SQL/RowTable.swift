@@ -1,10 +1,8 @@
-// Reads the SQL rows from which a message task builds its messages.
-
 internal import Documents
 internal import ODBC
 internal import Vocabulary
 
-/// Reads a statement's last result set completely or fails: a partial customer list is useless.
+/// Reads a message task's last result set completely or fails: a partial customer list is useless.
 enum RowTable {
     /// The size limit for all rows together, encoded as JSON.
     static let byteLimit = MessageTask.rowBytes

@@ -1,8 +1,6 @@
-// Rows of a database as lines of a log.
-
 internal import ODBC
 
-/// Formats rows as tab-separated text, escaping tabs, line ends and backslashes in values.
+/// Formats rows as tab-separated log lines, escaping tabs, line ends and backslashes in values.
 ///
 /// As in PostgreSQL's `COPY`: `\t`, `\n`, `\r`, `\\`, and `\N` for NULL; bytes are `\x` with
 /// hexadecimal digits. A truncated value ends in `…`.

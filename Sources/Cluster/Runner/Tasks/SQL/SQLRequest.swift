@@ -1,11 +1,9 @@
-// The request from the runner to the process that executes a statement.
-
 internal import Documents
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// One SQL task with everything filled in, secrets included.
+/// One SQL task as the runner sends it to its process: all filled in, secrets included.
 struct SQLRequest: Equatable, Sendable {
     private enum Key: String {
         case connection, password, statement, parameters, transaction, table, outbox, until

@@ -1,11 +1,9 @@
-// The folders in which runs find their scripts and files.
-
 internal import Platform
 internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Creates and removes a folder for each run with files.
+/// Creates and removes the folders in which runs find their scripts and files.
 ///
 /// All are inside one parent folder, `root`, which other users can traverse but not list. A marker
 /// file in the data folder names each folder and its owner, so that the next runner process finds
@@ -27,7 +25,6 @@ final class RunFolders: Sendable {
         self.log = log
     }
 
-    /// One run's folder.
     struct Folder: Sendable {
         fileprivate let root: String
         fileprivate let name: String

@@ -1,11 +1,9 @@
-// When a Kubernetes token or client certificate expires.
-
 internal import Certificates
 internal import Documents
 internal import HTTPClient
 package import Vocabulary
 
-/// The time for which a credential is valid, as the credential itself states it.
+/// The time for which a Kubernetes token or client certificate says that it is valid.
 package struct CredentialLifetime: Sendable {
     private static let longestNotice = Duration.seconds(14 * 86_400)
     /// The Unix times that a token may state, which cannot overflow as milliseconds.

@@ -1,11 +1,9 @@
-// The protocol of the programs that print credentials for Kubernetes, such as `aws eks get-token`.
-
 internal import Documents
 internal import HTTPClient
 internal import Platform
 internal import Vocabulary
 
-/// The `exec` section of a user in a kubeconfig.
+/// A kubeconfig's `exec` section: a program that prints credentials, such as `aws eks get-token`.
 ///
 /// - SeeAlso: Kubernetes documentation, "Authenticating", "client-go credential plugins".
 struct CredentialPlugin: Hashable, Sendable {

@@ -1,11 +1,9 @@
-// Reads kubectl's configuration file.
-
 internal import Documents
 internal import HTTPClient
 internal import Platform
 internal import Vocabulary
 
-/// A kubeconfig of the host's owner.
+/// The host owner's configuration file for kubectl.
 ///
 /// - SeeAlso: Kubernetes reference, "kubeconfig (v1)".
 struct Kubeconfig {

@@ -1,10 +1,8 @@
-// Runs credential plugins, and keeps what they print until it expires.
-
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// This process's credentials from plugins. Concurrent requests share one call of a plugin.
+/// Keeps what credential plugins print until it expires; concurrent requests share one call.
 actor PluginCredentials: EventLoopActor {
     static let shared = PluginCredentials()
     /// The plugins that are running, whose exit status the runner's reaper must leave alone.
