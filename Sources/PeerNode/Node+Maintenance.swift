@@ -12,6 +12,7 @@ internal import Vocabulary
 extension NodeContext {
     /// How many nodes check maintenance windows, so that store load does not grow with the fleet.
     private static let windowManagers = 3
+    private static let logClosingInterval = Duration.seconds(600)
 
     /// Requests the runs that were skipped by maintenance windows that have ended and are set to
     /// catch up.
@@ -78,7 +79,7 @@ extension NodeContext {
             try await restoredLogs.prune(at: policy.now) {
                 try await readableJobs($0).mapValues(\.spec.keep.age)
             }
-            guard lastClosing + .seconds(600) <= SystemClock.monotonic else { return }
+            guard lastClosing + Self.logClosingInterval <= SystemClock.monotonic else { return }
             try await closeAbandonedLogs()
             lastClosing = SystemClock.monotonic
         }
@@ -122,8 +123,8 @@ extension NodeContext {
     private func pruneRecords(in store: any LeaseStore) async throws(StoreError) {
         var retention = StoreRetention()
         do throws(StoreError) {
-            let read = NotifierRecord(try await store.ledger(MessageKeys.notifier)).checkpoint
-                .position
+            let notifier = NotifierRecord(try await store.ledger(MessageKeys.notifier))
+            let read = notifier.checkpoint.position
             retention = try await store.retention(sparing: read, at: SystemClock.wall)
         } catch {
             log.warning("events.not-pruned", ["error": "\(error)"])

@@ -17,9 +17,8 @@ internal import Vocabulary
 
 /// One `rota-node`, from startup to shutdown.
 ///
-/// Its dispatcher claims due runs in the shared store, and its runner, a separate process, executes
-/// them. Its session is its proof of life in the store. Its broker offers runs to workers, the
-/// application processes that poll for them.
+/// Its dispatcher claims due runs in the store, its runner executes them, and its broker offers
+/// runs to workers.
 package struct Node: Sendable {
     let context: NodeContext
     let server: MemberServer
@@ -133,7 +132,7 @@ extension NodeContext {
         return StoreWatch(store: store, tailer: tailer, replica: replica, isTailer: isTailer) {
             switch $0 {
             case .pendingStarts: startWatch.refresh()
-            case .kills: await sessions.renewNow()
+            case .kills: await sessions.handle(.renewNow)
             case .stale(let isStale): await recordStale(isStale)
             }
         }
@@ -241,11 +240,9 @@ extension NodeContext {
         switch update {
         case .signal(let signal, let node): await gossip.send(signal, to: node)
         case .tasksTrusted(let session, let until):
-            var trust: SessionTrust?
-            if let session, let until {
-                trust = SessionTrust(session: session, until: until, term: settings.session.term)
-            }
-            await runner.rely(on: trust)
+            guard let session, let until else { return await runner.rely(on: nil) }
+            let term = settings.session.term
+            await runner.rely(on: SessionTrust(session: session, until: until, term: term))
         case .trusted(let session, let until):
             await dispatcher.handle(.trusted(session, until: until))
             if let session { saveSessionTask.request(session) }

@@ -4,6 +4,7 @@ internal import Compat
 internal import Notifier
 internal import CronEval
 internal import Gossip
+internal import HTTPService
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -29,7 +30,6 @@ struct NodeContext: Sendable {
     let holder: LogHolder
     /// Copies new output to a neighbour; `nil` where all nodes keep their logs in one place.
     let copier: LogCopier?
-    /// The connection to the separate process that executes tasks.
     var runner: RunnerConnection
     let completions: Completions
     let spans: SpanExporter?
@@ -77,6 +77,11 @@ struct NodeContext: Sendable {
         guard let copies else { return logs }
         guard settings.sharesLogs else { return copies.reader }
         return try await copies.sink.storedLengths(of: [run]).isEmpty ? logs : copies.reader
+    }
+
+    /// The identity on whose behalf `call` acts.
+    func caller(of call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
     }
 
     /// Returns the results of the node's readiness checks.

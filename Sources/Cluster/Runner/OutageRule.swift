@@ -1,7 +1,3 @@
-// Decides when a running task must be stopped because its node cannot reach the store.
-//
-// A node holds its runs under a session, a lease in the store that it must keep renewing.
-
 package import Vocabulary
 
 /// Computes how long a task may outlast a store outage without overlapping a run on another node.
@@ -12,7 +8,7 @@ package struct OutageRule: Sendable {
     /// The time allowed for KILL to take effect, and for skew between this clock and the store's.
     private static let margin = Duration.seconds(2)
 
-    private let trust: SessionTrust
+    let trust: SessionTrust
     private let renewal: (wall: Instant, monotonic: MonotonicInstant)
 
     /// Creates the rule from `trust`, the node's latest session renewal, received at these times.

@@ -1,7 +1,6 @@
 // The JSON encoding of a node's orders to start or kill a run, and of the runner's outcome reports.
 //
-// The runner is the process that executes a node's tasks. An order carries the grant, which is the
-// store's permission to start the run, and `fence` is the grant's fencing token.
+// An order carries the grant, which is the store's permission to start the run.
 
 internal import Documents
 internal import LockLease
@@ -162,7 +161,8 @@ extension RunReport {
 
     /// Decodes a ``table(of:)``, and names the runs whose reports this release cannot read.
     static func all(in table: Value) -> (reports: [Self], unreadable: [RunID]) {
-        var (reports, unreadable) = ([Self](), [RunID]())
+        var reports: [Self] = []
+        var unreadable: [RunID] = []
         for row in FieldRow<Column>.rows(in: table) {
             if let report = Self(row: row) {
                 reports.append(report)

@@ -1,7 +1,6 @@
 // Decides which runs may start or continue, from how long the node's store session is valid.
 //
-// A session is a lease that the node keeps renewing; once it expires, other nodes may take over its
-// runs. The trust is the time until which the latest renewal rules that out.
+// The trust is the time until which the latest renewal rules out a takeover of the node's runs.
 
 internal import LockLease
 internal import Platform
@@ -11,13 +10,14 @@ extension RunManager {
     /// How often runs are rechecked during an outage, since the wall clock may jump.
     private static let outageCheckInterval = Duration.milliseconds(250)
 
+    var trust: SessionTrust? { outageRule?.trust }
+
     /// Lets the runs of a session start and go on, and ends all others as `lost`.
     ///
     /// `trust` names the session and its deadline, after which ``OutageRule`` decides about each
     /// run; `nil` ends all runs.
     package func rely(on trust: SessionTrust?) {
         let grace = trust?.grace ?? self.trust?.grace
-        self.trust = trust
         outageRule = trust.map { OutageRule($0, at: SystemClock.wall, SystemClock.monotonic) }
         // A timer lets the loop first read later renewals, and the exits of tasks that have ended.
         schedule(at: SystemClock.monotonic) { $0.endOverdueRuns(grace: grace) }

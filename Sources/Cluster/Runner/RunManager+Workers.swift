@@ -1,7 +1,6 @@
 // Manages runs that execute in workers (application processes), each under a renewable lease.
 //
-// This code is part of the runner, the process that supervises a node's tasks. `trust` says how
-// long the node's own lease in the store is certain to last, which limits the leases of workers.
+// How long the node's own session is certain to last (`trust`) limits the leases of workers.
 
 internal import LockLease
 internal import LogSink
@@ -13,12 +12,9 @@ extension RunManager {
     /// Creates the lease under which a worker can take the run.
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
         _ = try order.filling(task.payload)
-        let (app, grant) = (AppName(task.app, in: order.name.tenant), order.grant)
-        runs[grant.run]?.lease = WorkerLease(
-            app: app,
-            fence: grant.fence,
-            at: SystemClock.monotonic
-        )
+        let app = AppName(task.app, in: order.name.tenant)
+        let lease = WorkerLease(app: app, fence: order.grant.fence, at: SystemClock.monotonic)
+        runs[order.grant.run]?.lease = lease
         armLeaseCheck()
     }
 

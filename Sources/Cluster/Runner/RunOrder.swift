@@ -1,4 +1,4 @@
-// The start orders and outcome reports between a node and its runner, the process that runs tasks.
+// The start orders and outcome reports between a node and its runner.
 
 package import LockLease
 package import Vocabulary
@@ -67,12 +67,11 @@ extension RunOrder {
 
     /// Whether the order is small enough to encode in microseconds.
     package var isSmall: Bool {
-        (body.bytes?.count ?? .max) <= 2_048 && inputBytes <= 1_024 && secrets.values.isEmpty
+        (body.bytes?.count ?? .max) <= 2_048 && grant.inputs.byteCount <= 1_024
+            && secrets.values.isEmpty
     }
 
     package var isHTTPCall: Bool { if case .http = spec.task { true } else { false } }
-
-    var inputBytes: Int { grant.inputs.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
 }
 
 /// The outcome of a run; there is exactly one per order.
@@ -113,7 +112,6 @@ package struct RunReport: Equatable, Sendable {
     /// Why it ended as it did, in words; empty for a success.
     package var reason: String { ending.text }
 
-    /// The report of `grant`.
     package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ ending: RunEnding) {
         let (run, key, fence) = (grant.run, grant.key, grant.fence)
         self.init(run: run, key: key, fence: fence, state: state, exit: exit, ending: ending)

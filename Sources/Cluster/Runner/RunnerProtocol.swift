@@ -5,7 +5,7 @@ package import LogSink
 package import Messages
 package import Vocabulary
 
-/// A message from a node to its runner, the separate process that executes its tasks.
+/// A message from a node to its runner.
 package enum RunnerRequest: Equatable, Sendable {
     /// The first message; the runner responds with its state, ending in ``RunnerEvent/ready``.
     case hello(ProtocolVersions, address: String)
@@ -226,10 +226,9 @@ extension RunnerRequest {
         case .stop: return line[.grace]?.integer.map { .stop(grace: .milliseconds($0)) }
         case .deliver: return MessageDelivery(line.value).map { .deliver(line.number ?? 0, $0) }
         case .settled:
-            return .settled(
-                RunID(line.text(.run)),
-                CallbackOutcome(succeeded: line[.succeeded] == true, message: line.text(.message))
-            )
+            let succeeded = line[.succeeded] == true
+            let outcome = CallbackOutcome(succeeded: succeeded, message: line.text(.message))
+            return .settled(RunID(line.text(.run)), outcome)
         case .work: return .work(line.number ?? 0, line.value)
         case .successor:
             let time = Instant(unixMilliseconds: line[.until]?.integer ?? 0)

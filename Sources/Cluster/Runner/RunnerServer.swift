@@ -1,12 +1,10 @@
-// The runner's server for its node; a new connection replaces the previous one.
-
 internal import LockLease
 internal import LogSink
 package import Platform
 internal import Vocabulary
 internal import Workers
 
-/// The socket server of the runner, the separate process that executes a node's tasks.
+/// The runner's socket server for its node; a new connection replaces the previous one.
 ///
 /// It passes the node's requests to the ``RunManager``, which starts and ends the tasks, and sends
 /// the outcome of each run back to the node.
@@ -67,9 +65,7 @@ package actor RunnerServer: EventLoopActor {
                 self?.assumeIsolated { $0.send(hostError: error) }
             }
             $0.sendToNode = { [weak self] request in
-                self?.assumeIsolated {
-                    if $0.hasGreeted { $0.send(request) }
-                }
+                self?.assumeIsolated { if $0.hasGreeted { $0.send(request) } }
             }
         }
         let listener = try Socket.listener(in: settings.socketFolder, called: RunnerFile.socketName)
@@ -308,9 +304,8 @@ package actor RunnerServer: EventLoopActor {
         guard let hold, let manager else { return }
         let end = manager.assumeIsolated { manager in
             let expiry = manager.trust.map { $0.until + $0.grace }
-            return [manager.cancelledBy, manager.hasUnrecordedResults ? expiry : nil].compactMap(
-                \.self
-            ).max()
+            let forResults = manager.reporter.hasUnrecordedResults ? expiry : nil
+            return [manager.cancelledBy, forResults].compactMap(\.self).max()
         }
         guard end != heldUntil else { return }
         if let heldUntil, end.map({ $0 < heldUntil }) ?? true, !mayShorten {

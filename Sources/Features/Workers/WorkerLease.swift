@@ -1,5 +1,3 @@
-// Which worker (an application process that executes runs) has a run, and until when.
-
 package import Vocabulary
 
 /// Lets exactly one worker start a run, and accepts that worker's output and result only once.
@@ -43,7 +41,7 @@ package struct WorkerLease: Sendable {
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
     private var hasSentCancellation = false
-    /// Whether a previous runner (the process that supervises runs) may have let a worker start.
+    /// Whether a previous runner may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
     /// When the run ends with ``expiry``, unless a report arrives first.
@@ -140,11 +138,8 @@ package struct WorkerLease: Sendable {
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         // The handler is known to have stopped, through no fault of the job.
         case .cancelled where item.isCancelledByStop:
-            return End(
-                state: .returned,
-                reason: Reasons.endings.workerStopped(worker.name),
-                retry: .zero
-            )
+            let reason = Reasons.endings.workerStopped(worker.name)
+            return End(state: .returned, reason: reason, retry: .zero)
         case .cancelled: return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed where item.isPostponed:
             let reason = Reasons.endings.postponed(item.retry ?? .zero)

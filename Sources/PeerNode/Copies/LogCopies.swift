@@ -1,9 +1,7 @@
-// Copies of other nodes' logs, in a file of their own.
-
 internal import LogSink
 internal import Vocabulary
 
-/// Stores the log copies that neighbours send.
+/// Stores the log copies that neighbours send, in a file of their own.
 struct LogCopies: Sendable {
     /// How many copies are kept beyond a job's `keep.runs`, since they may come from several nodes.
     static let margin = 1_000
@@ -41,8 +39,7 @@ struct LogCopies: Sendable {
 
     /// Adds short logs, with the node that wrote them if it is known, in one commit.
     func store(_ logs: [WholeLog], from origin: NodeName? = nil) async throws(LogError) {
-        var logs = logs
-        for index in logs.indices { logs[index].keep = Self.clamped(logs[index].keep) }
+        let logs = logs.map { log in modified(log) { $0.keep = Self.clamped(log.keep) } }
         try await sink.add(logs, from: origin)
     }
 

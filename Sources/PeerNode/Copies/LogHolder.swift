@@ -1,5 +1,3 @@
-// The run logs on this node's disk, and the routes by which other nodes query and add to them.
-
 internal import LogSink
 internal import MemberAPI
 internal import Membership
@@ -7,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Gives access to this node's own logs, its copies of others' logs, and logs from backups.
+/// Lets nodes query and add to this node's own logs, its copies of others', and logs from backups.
 ///
 /// A log's origin is the node that wrote it, and its holders are the nodes that store it.
 final class LogHolder: Sendable {
@@ -63,9 +61,8 @@ final class LogHolder: Sendable {
         var lists: [(any LogReader, [HeldLog])] = []
         if origin == name {
             let includesOpen = isLeaving.withLock { $0 }
-            lists.append(
-                (own, try await own.heldLogs().filter { includesOpen || $0.length.isComplete })
-            )
+            let logs = try await own.heldLogs().filter { includesOpen || $0.length.isComplete }
+            lists.append((own, logs))
         }
         for file in try copyFiles() {
             lists.append((file, try await file.heldLogs(of: origin, margin: LogCopies.margin)))

@@ -1,12 +1,10 @@
-// The logs of a backup, in a file of their own.
-
 internal import LogSink
 internal import MemberAPI
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Stores the logs that a restore sends to this node.
+/// Stores the logs that a restore sends to this node, in a file of their own.
 ///
 /// A restored log has no original, so it is kept separately from neighbours' copies, which are
 /// deleted when space is short.
@@ -45,7 +43,7 @@ final class RestoredLogs: Sendable {
 
     /// Returns a reader for the log of `run`, if it was restored to this node.
     func reader(of run: RunID) async -> (any LogReader)? {
-        guard FileStore.exists(path), let sink = ifSuccessful({ try open() }),
+        guard let sink = ifSuccessful({ try existing() }),
             await ifSuccessful({ try await sink.facts(of: run) }) != nil
         else { return nil }
         return sink
@@ -57,10 +55,8 @@ final class RestoredLogs: Sendable {
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]
     ) async throws {
-        let age = Retention().age
-        guard FileStore.exists(path) else { return }
-        let sink = try open()
-        try await sink.close(openedBefore: now - age)
+        guard let sink = try existing() else { return }
+        try await sink.close(openedBefore: now - Retention().age)
         try await sink.extendRetention(at: now, ages: ages)
         var policy = NodeRetention().policy(at: now)
         policy.totalBytes = .max

@@ -1,11 +1,9 @@
-// Delivery of run completions to the store, batched and retried until they are recorded.
-
 package import LockLease
 package import Platform
 internal import Runner
 package import Vocabulary
 
-/// Sends completions to the store, keeping each until the store has acknowledged it.
+/// Sends completions to the store in batches, retrying each until the store has acknowledged it.
 ///
 /// Completions wait in independent queues, called lanes: one for plain jobs, one for each tenant's
 /// chains, shards and pools, and one for each job's timers.
@@ -54,6 +52,7 @@ package actor Completions: EventLoopActor {
     }
 
     private static let batchLimit = 200
+    private static let failuresPerWarning = 10
 
     package nonisolated let loop: EventLoop
     private let store: any LeaseStore
@@ -146,13 +145,14 @@ package actor Completions: EventLoopActor {
                 (firstAttempts[lane], failures) = (nil, 0)
                 continue
             }
-            if failures.isMultiple(of: 10) {
+            if failures.isMultiple(of: Self.failuresPerWarning) {
                 log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
             }
             failures += 1
             // After an outage, ends must come before claims: see `OutageRecovery`.
-            let longest = error.isCausedByContent ? 5_000 : 500
-            await Task.pause(for: .milliseconds(min(longest, 50 << min(failures, 7))))
+            let longest: Duration = error.isCausedByContent ? .seconds(5) : .milliseconds(500)
+            let doublings = min(failures, 7)
+            await Task.pause(for: min(longest, .milliseconds(50 << doublings)))
             if Task.isCancelled { return }
         }
         lanes[lane] = nil

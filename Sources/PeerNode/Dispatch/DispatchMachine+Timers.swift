@@ -41,7 +41,7 @@ package enum TimerAction: Sendable {
 /// The timer state of a ``DispatchMachine``.
 ///
 /// The summary is the store's periodically read overview of all jobs' timers. An audit reads one
-/// job's running timers. The session is this node's proof of life in the store.
+/// job's running timers.
 struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator
@@ -85,6 +85,7 @@ extension DispatchMachine {
     private static let summariesPerAudit = 15
     /// How long this node assumes that a claim without a response may still be committed.
     private static let unconfirmedClaimTimeout = Duration.seconds(30)
+    private static let unconfirmedClaimLimit = 1_000
 
     mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
         switch event {
@@ -107,8 +108,8 @@ extension DispatchMachine {
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
             if isUnknown, let claim = timers.queues.claim(of: job) {
-                timers.unconfirmedClaims =
-                    (timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]).suffix(1_000)
+                let claims = timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]
+                timers.unconfirmedClaims = claims.suffix(Self.unconfirmedClaimLimit)
             }
             timers.queues.recordFailure(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
@@ -121,7 +122,7 @@ extension DispatchMachine {
             }
             return audit(running, of: job).map(Action.timers)
         case .deadlineReached:
-            if timers.alarm.map({ $0 <= now.monotonic }) == true { timers.alarm = nil }
+            if timers.alarm.isNil(orAtMost: now.monotonic) { timers.alarm = nil }
             return []
         }
     }
@@ -133,8 +134,7 @@ extension DispatchMachine {
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true
-        {
+        if timers.summaryRequestedAt == nil, timers.nextSummary.isNil(orAtMost: now.monotonic) {
             timers.summaryRequestedAt = now.monotonic
             timers.nextSummary = now.monotonic + TimerQueues.summaryInterval
             actions.append(.timers(.readSummary))
@@ -329,10 +329,8 @@ extension DispatchMachine {
         for grant in outcome.grants {
             timers.runs[grant.run] = job
             let (spec, tenant) = (definition.spec, definition.name.tenant)
-            open(
-                grant.run,
-                as: OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain)
-            )
+            let run = OpenRun(grant, of: spec, in: tenant, by: claim.session, lane: .plain)
+            open(grant.run, as: run)
         }
         let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
         var localTimes: [Instant: LocalTime] = [:]

@@ -1,10 +1,8 @@
-// Performs the store queries that `PendingStartMachine` asks for.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Fetches pending starts, such as retries and manual starts, for the scheduler.
+/// Fetches pending starts for the scheduler, whenever ``PendingStartMachine`` asks for that.
 struct PendingStartWatch: Sendable {
     private let events = Mailbox<PendingStartMachine.Event>()
 
@@ -23,9 +21,8 @@ struct PendingStartWatch: Sendable {
     ) async {
         @Sendable func fetch() async {
             do throws(StoreError) {
-                events.post(
-                    .fetched(try await store.startOutlook(perJob: PendingStartMachine.limit))
-                )
+                let outlook = try await store.startOutlook(perJob: PendingStartMachine.limit)
+                events.post(.fetched(outlook))
             } catch {
                 log.debug("triggers.unavailable", ["error": "\(error)"])
                 events.post(.failed)

@@ -1,5 +1,3 @@
-// The phases of a node's connection to its runner, and the transitions between them.
-
 internal import Platform
 
 /// Where a ``RunnerConnection`` stands; `failures` counts the attempts since a runner was ready.
@@ -28,10 +26,6 @@ enum RunnerLink {
     /// The channel, if the runner takes requests.
     var readyChannel: LineChannel? {
         if case .ready(let channel) = self { channel } else { nil }
-    }
-
-    var isReplacing: Bool {
-        if case .replacing = self { true } else { false }
     }
 
     /// The phase after the channel has ended, or an attempt to connect has failed.

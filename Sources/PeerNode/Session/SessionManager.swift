@@ -1,15 +1,10 @@
-// Turns the actions of `SessionMachine` into calls to the store.
-
 internal import Gossip
 internal import LockLease
 internal import Platform
 internal import Runner
 internal import Vocabulary
 
-/// Maintains this node's session, and expires the sessions of dead nodes.
-///
-/// A session is a node's proof of life in the store, which it must keep renewing. Once it has
-/// expired, another node takes over its open runs.
+/// Maintains this node's session and expires those of dead nodes, as ``SessionMachine`` decides.
 actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
     enum Update: Sendable {
@@ -24,6 +19,9 @@ actor SessionManager: EventLoopActor {
         /// Another live node has our name.
         case nameInUse(StoreError)
     }
+
+    /// The most runs that one transaction takes over.
+    private static let takeoverBatch = 100
 
     nonisolated let loop: EventLoop
     private let store: any LeaseStore
@@ -72,11 +70,6 @@ actor SessionManager: EventLoopActor {
                 group.addImmediateTask { await self.perform(item) }
             }
         }
-    }
-
-    /// Renews the session early, because data that a renewal returns has changed.
-    func renewNow() {
-        handle(.renewNow)
     }
 
     /// The sessions that this node has held, oldest first.
@@ -184,10 +177,16 @@ actor SessionManager: EventLoopActor {
         let due = Dictionary(grouping: open.filter { $0.values.outageGrace <= age }, by: \.key.job)
         let outcomes = await BatchSplit(due.keys.sorted()).finish { jobs throws(StoreError) in
             let spared = Set(open.map(\.id)).subtracting(jobs.flatMap { due[$0] ?? [] }.map(\.id))
+            let limit = Self.takeoverBatch
             while true {
-                let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
+                let lost = try await store.takeOver(
+                    dead,
+                    by: session,
+                    limit: limit,
+                    sparing: spared
+                )
                 if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
-                if lost.count < 100 { return jobs }
+                if lost.count < limit { return jobs }
             }
         }
         for outcome in outcomes { _ = try outcome.get() }

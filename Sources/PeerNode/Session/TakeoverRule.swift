@@ -1,9 +1,7 @@
-// When the runs of a dead session are certain to have stopped, despite an ``OutageExtension``.
-
 internal import LockLease
 internal import Vocabulary
 
-/// Decides when this node may take over the runs of a session that has ended.
+/// Decides when an ended session's runs have certainly stopped, despite an ``OutageExtension``.
 struct TakeoverRule: Equatable, Sendable {
     /// The sessions that this process holds or has held, and the last ones of its data folder.
     var ownSessions: Set<SessionID> = []
@@ -36,6 +34,7 @@ struct TakeoverRule: Equatable, Sendable {
             // The margin covers clocks that run at different rates.
             return age - max(list.term, OutageExtension.limit) * 1.2
         }
-        return min(age, (promisedAt[dead] ?? startedAt).duration(to: now) - list.term * 1.2)
+        let sincePromise = (promisedAt[dead] ?? startedAt).duration(to: now)
+        return min(age, sincePromise - list.term * SessionSettings.takeoverTerms)
     }
 }

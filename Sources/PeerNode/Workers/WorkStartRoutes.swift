@@ -1,5 +1,3 @@
-// The node endpoints with which an application starts its jobs and reads their results.
-
 internal import API
 internal import HTTPService
 internal import MemberAPI
@@ -7,7 +5,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `POST /v1/work:start` and `POST /v1/work:result`.
+/// The routes with which an application starts its jobs and reads their results.
 struct WorkStartRoutes: Sendable {
     /// How long after its end a run counts as running while its log, with the results, is missing.
     private static let logGrace = Duration.seconds(10)
@@ -24,7 +22,7 @@ struct WorkStartRoutes: Sendable {
         let pendingStart = try await node.operations.runs.startFromCode(
             request.body.job,
             parameters: request.body.parameters,
-            as: caller(request.call),
+            as: node.caller(of: request.call),
             try request.call.requestID()
         )
         return WorkStart {
@@ -39,7 +37,7 @@ struct WorkStartRoutes: Sendable {
         let progress = try await node.operations.runs.progress(
             of: request.body.job,
             at: request.body.scheduledTime,
-            as: caller(request.call)
+            as: node.caller(of: request.call)
         )
         switch progress {
         case .waiting: return WorkResultView()
@@ -72,9 +70,5 @@ struct WorkStartRoutes: Sendable {
             $0.reason = reason
             $0.results = results
         }
-    }
-
-    private func caller(_ call: Call) -> Caller {
-        call.principal.caller(in: call.tenant, from: call.request.peer, at: node.name)
     }
 }

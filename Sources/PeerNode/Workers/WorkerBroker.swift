@@ -1,5 +1,3 @@
-// Performs the actions of `OfferMachine`, which decides which polling worker is offered which run.
-
 internal import LockLease
 internal import Operations
 internal import Platform
@@ -8,11 +6,14 @@ internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
-/// Connects workers, the application processes that poll for runs, to the rest of the node.
+/// Connects workers to the rest of the node, by performing the actions of ``OfferMachine``.
 ///
-/// It tells the dispatcher, which claims runs, of the workers' free slots, and passes their reports
-/// to the runner, which supervises runs. All three share one event loop.
+/// It tells the dispatcher of the workers' free slots, and passes their reports to the runner. All
+/// three share one event loop.
 actor WorkerBroker: EventLoopActor {
+    private static let tickInterval = Duration.milliseconds(250)
+    private static let ticksPerDrainRead = 20
+
     nonisolated let loop: EventLoop
     private let runner: RunnerConnection
     private let registry: AppRegistry
@@ -36,9 +37,10 @@ actor WorkerBroker: EventLoopActor {
         registry: AppRegistry,
         tagsChanged: @escaping @Sendable () -> Void
     ) {
-        (self.loop, self.runner, self.registry, self.tagsChanged) = (
-            loop, runner, registry, tagsChanged
-        )
+        self.loop = loop
+        self.runner = runner
+        self.registry = registry
+        self.tagsChanged = tagsChanged
     }
 
     /// Sets the dispatcher that is told of the workers' free slots from now on.
@@ -125,8 +127,9 @@ actor WorkerBroker: EventLoopActor {
             machine.handleLeaving(of: report.worker, at: SystemClock.monotonic)
         }
         if report.isLeaving || ticks == nil { stepSoon() }
-        var (own, others, response) = (report, [WorkReport.Item](), WorkResponse())
-        own.items = []
+        var own = modified(report) { $0.items = [] }
+        var others: [WorkReport.Item] = []
+        var response = WorkResponse()
         for item in report.items {
             if item.state == .started, machine.isTooLate(report.worker, for: item.run) {
                 response.runs[item.run.text] = WorkResponse.refusal
@@ -181,7 +184,7 @@ actor WorkerBroker: EventLoopActor {
 
     private func tickLater(_ count: Int) {
         ticks = count
-        schedule(after: .milliseconds(250)) { $0.tick(count + 1) }
+        schedule(after: Self.tickInterval) { $0.tick(count + 1) }
     }
 
     /// Performs periodic expiry; ticks stop while the node has no workers.
@@ -191,7 +194,8 @@ actor WorkerBroker: EventLoopActor {
         guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
         tickLater(count)
         // Reread the drains, in case a master could not notify this node of one.
-        guard count.isMultiple(of: 20), !exchange(&isReadingDrains, with: true) else { return }
+        guard count.isMultiple(of: Self.ticksPerDrainRead), !exchange(&isReadingDrains, with: true)
+        else { return }
         Task {
             for tenant in machine.drained.keys {
                 await bestEffort { try await readDrains(of: tenant) }

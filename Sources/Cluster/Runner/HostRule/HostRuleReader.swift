@@ -1,6 +1,4 @@
 // Parses a host rule, which has one keyword and its values per line.
-//
-// The host rule is the file in which a host's owner restricts what tasks may do there.
 
 internal import Manifests
 internal import Vocabulary
@@ -153,9 +151,8 @@ package struct HostRuleReader {
         case .namespace: rule.sites += try sites(values)
         case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
         case .isolation:
-            rule.admitsSharing = try parse(word, values) { $0 == "none" ? true : nil }.contains(
-                true
-            )
+            _ = try parse(word, values) { $0 == "none" ? $0 : nil }
+            rule.admitsSharing = true
         case .serve: try parseServed(values)
         case .tenant: try parseTenant(values)
         }

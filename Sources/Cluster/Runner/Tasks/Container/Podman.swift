@@ -1,9 +1,7 @@
-// Builds podman commands and parses their output.
-
 internal import Platform
 internal import Vocabulary
 
-/// The program that runs containers, from version 4.3 on.
+/// The commands and the output of the program that runs containers, from version 4.3 on.
 ///
 /// - SeeAlso: podman(1).
 package enum Podman {
@@ -85,10 +83,8 @@ package enum Podman {
 extension Podman.Response {
     init(_ exit: ChildExit, output: [UInt8], errors: [UInt8]) {
         guard exit != .code(0) else {
-            let words = String(decoding: output, as: UTF8.self).split(
-                whereSeparator: \.isWhitespace
-            )
-            self = .done(words.map(String.init))
+            let text = String(decoding: output, as: UTF8.self)
+            self = .done(text.split(whereSeparator: \.isWhitespace).map(String.init))
             return
         }
         let lines = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline)

@@ -1,10 +1,8 @@
-// Interprets the responses of an XXL-JOB executor; pure.
-
 internal import Documents
 internal import HTTPClient
 internal import Vocabulary
 
-/// The outcome of one request to an executor.
+/// The outcome of one request to an XXL-JOB executor.
 struct ExecutorResponse: Sendable {
     let result: Result<HTTPClientResponse, HTTPClientError>
     /// The parsed response body; null if it is missing or not JSON.
@@ -42,10 +40,8 @@ struct ExecutorResponse: Sendable {
             let why = "the executor returned HTTP \(status), without a reason"
             return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
         }
-        return .failed(
-            "the executor rejected the run: "
-                + CallbackOutcome(succeeded: false, message: message).message
-        )
+        let shown = CallbackOutcome(succeeded: false, message: message).message
+        return .failed("the executor rejected the run: " + shown)
     }
 
     /// Returns the text of a response to `log`, and the number of the line to request next.

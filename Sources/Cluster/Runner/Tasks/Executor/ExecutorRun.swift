@@ -1,12 +1,10 @@
-// A run in an executor: an application that takes jobs by the protocol of the scheduler XXL-JOB.
-
 internal import HTTPClient
 internal import LogSink
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Starts the run once, copies its log, and ends on its callback or when the executor goes silent.
+/// A run in an XXL-JOB executor: started once, with its log copied until a callback or silence.
 final class ExecutorRun: ProcesslessTask {
     private struct State {
         var outcome: CallbackOutcome?
@@ -58,9 +56,8 @@ final class ExecutorRun: ProcesslessTask {
 
     private func run() async -> RunMachine.Ending {
         guard let executor = await call.choose(), !state.withLock(\.isCancelled) else {
-            return .failed(
-                "no executor of \(call.task.app) \(call.task.pick == .idle ? "is idle" : "answers")"
-            )
+            let lack = call.task.pick == .idle ? "is idle" : "answers"
+            return .failed("no executor of \(call.task.app) \(lack)")
         }
         emit(.note("runs at \(executor.address)"))
         // The run may have begun even without a response, so the request is never resent.
@@ -104,10 +101,8 @@ final class ExecutorRun: ProcesslessTask {
             }
             await pause.value
         }
-        return .reported(
-            .lost,
-            .relaying("\(executor.address) is unreachable or idle, and has not reported a result")
-        )
+        let why = "\(executor.address) is unreachable or idle, and has not reported a result"
+        return .reported(.lost, .relaying(why))
     }
 
     private func copyLog(_ copy: inout Copy, pages: Int, from executor: ExecutorCall.Executor) async

@@ -1,12 +1,10 @@
-// Which requests an HTTP task makes: the first, its fallbacks, and where redirects lead.
-
 internal import Documents
 internal import HTTPClient
 internal import Messages
 internal import Sealing
 internal import Vocabulary
 
-/// The requests of one run, one after the other.
+/// The requests of one run in turn: the first, its fallbacks, and where redirects lead.
 struct HTTPPlan {
     /// The header with the URL to call when asynchronous work ends.
     static let callbackHeader = "Rota-Callback"
@@ -46,8 +44,8 @@ struct HTTPPlan {
         let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
             task.headers[name] = try template(text, compiled.headers[name]).filled(with: values) {
-                $0 == order.payload
-                    ? JSON.oneLine($0) : parameters.contains($0) ? $0.withSpacesForBreaks : $0
+                if $0 == order.payload { return JSON.oneLine($0) }
+                return parameters.contains($0) ? $0.withSpacesForBreaks : $0
             }
         }
         var headers = TaskVariables.headers(for: order, task: task)

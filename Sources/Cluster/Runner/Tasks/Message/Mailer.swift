@@ -1,11 +1,9 @@
-// Hands mail to the host's sendmail, with no more rights than the tenant's tasks have.
-
 internal import Messages
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Calls sendmail(8) as cron does.
+/// Calls sendmail(8) as cron does, with no more rights than the tenant's tasks have.
 struct Mailer: Sendable {
     /// How much of the end of sendmail's output is kept for a message.
     private static let outputBytes = 400
@@ -23,10 +21,8 @@ struct Mailer: Sendable {
     /// Makes one attempt to pass `text`, the complete mail for `message`, to sendmail.
     func send(_ text: [UInt8], of message: Message) async -> Attempt {
         guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
-            return .hostFailure(
-                .refused,
-                "this host has no sendmail; install one, or add a channel of type mail"
-            )
+            let why = "this host has no sendmail; install one, or add a channel of type mail"
+            return .hostFailure(.refused, why)
         }
         let tenantHost: TenantHost
         do {

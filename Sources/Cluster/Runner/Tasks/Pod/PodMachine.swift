@@ -1,8 +1,6 @@
-// The state machine of one Pod, as one node sees it.
-
 internal import Vocabulary
 
-/// Decides the next request to Kubernetes, and when the run is over.
+/// Decides a node's next request to Kubernetes about one Pod, and when the run is over.
 ///
 /// A Pod is created with a scheduling gate, which is opened by the Pod's uid. Once a Pod may be
 /// running, only Kubernetes or a person ends the run. Every wait has a deadline and a second way,
@@ -149,7 +147,7 @@ struct PodMachine: Sendable {
     /// Whether the Pod has ended, so that ``handle(log:at:)`` takes the place of calls.
     var awaitsLog: Bool { logWait != nil }
     /// The Kubernetes Node of the Pod, once it has one.
-    var machineName: String? { pod?.machine.isEmpty == false ? pod?.machine : nil }
+    var machineName: String? { pod?.machine.nonEmpty }
     /// Why the Pod has the only complete copy of its log, if it has.
     var logError: String? { pod?.isDeleted == false ? logWait?.error : nil }
 
@@ -331,13 +329,13 @@ struct PodMachine: Sendable {
         isCopy: Bool,
         at now: MonotonicInstant
     ) -> [Action] {
-        var actions: [Action] = []
         let isStartLate = isOverdue(at: now) && startTimeoutReason == nil && !isKilled
         let isEndLate = !isStuck && kubelet.isMissed(by: found, at: now)
         if isStartLate || isEndLate, isCopy, failingFor(at: now) < Self.copyLifetime {
             needsConfirmation = true
-            return actions
+            return []
         }
+        var actions: [Action] = []
         if isEndLate {
             isStuck = true
             let isStopped = found.isDeleted || isKilled || startTimeoutReason != nil

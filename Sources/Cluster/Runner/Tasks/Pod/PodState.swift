@@ -1,5 +1,3 @@
-// Interprets a Pod's document.
-
 internal import Documents
 internal import Fields
 internal import Platform
@@ -24,7 +22,7 @@ package struct PodState: Equatable, Sendable {
     package var job: UID { UID(pod.metadata.label(PodLabel.job)) }
     package var createdAt: Instant? { pod.metadata.createdAt }
     /// Whether the Pod's container has ended, or was never allowed to start.
-    package var isIdle: Bool { ending != nil || gate != nil }
+    package var isIdle: Bool { hasEnded || gate != nil }
 
     /// The job's start timeout and exit codes as of the Pod's creation, ignoring later edits.
     package var terms: PodTask? {
@@ -132,7 +130,7 @@ package struct PodState: Equatable, Sendable {
         let crashed = pod.status.initContainers.first {
             (($0.end ?? $0.formerEnd)?.exitCode ?? 0) != 0
         }
-        if let crashed { return crashed.summary.truncated(to: 600) }
+        if let crashed { return crashed.summary.truncated(to: PodDocument.messageLimit) }
         return (waitsWithoutReason ? warning ?? waitReason : waitReason)?.text ?? "Pending"
     }
 
