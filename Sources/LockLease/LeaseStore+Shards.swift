@@ -17,10 +17,7 @@ extension LeaseStore {
     /// The combined state of all shards of a scheduled time, as stored or rebuilt from their runs.
     package func shardedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
         if let stored = try await steps(of: [key])[0] { return stored }
-        var filter = RunFilter()
-        filter.job = key.job
-        filter.from = key.scheduledTime
-        filter.through = key.scheduledTime
+        var filter = runFilter(forTimeOf: key)
         filter.limit = 1_000
         let found = try await runs(filter).sorted { $0.fence < $1.fence }
         let step = FlowStep(rebuiltFrom: found, isWaiting: false, under: JobFlow())
@@ -33,12 +30,17 @@ extension LeaseStore {
     package func failedPart(of step: FlowStep, _ key: RunKey) async throws(StoreError) -> RunRecord?
     {
         guard !step.shards.failed.isEmpty else { return nil }
+        var filter = runFilter(forTimeOf: key)
+        filter.states = [step.state]
+        // A newer failure may belong to a shard whose retry succeeded.
+        return try await runs(filter).first { step.shards.failed.contains($0.key.shard.index) }
+    }
+
+    private func runFilter(forTimeOf key: RunKey) -> RunFilter {
         var filter = RunFilter()
         filter.job = key.job
         filter.from = key.scheduledTime
         filter.through = key.scheduledTime
-        filter.states = [step.state]
-        // A newer failure may belong to a shard whose retry succeeded.
-        return try await runs(filter).first { step.shards.failed.contains($0.key.shard.index) }
+        return filter
     }
 }

@@ -96,12 +96,9 @@ extension StoreModel {
     package func dueStarts(perJob limit: Int, at now: Instant) -> [PendingStart] {
         guard !pending.isEmpty else { return [] }
         var queues: [StartQueue: [PendingStart]] = [:]
-        for pendingStart in pending.values.lazy.map(\.pendingStart)
-        where pendingStart.notBefore <= now {
-            guard let job = jobs[pendingStart.key.job]?.cursor, !job.isDeleted,
-                job.admits(pendingStart.cause)
-            else { continue }
-            queues[StartQueue(pendingStart.cause, of: job), default: []].append(pendingStart)
+        for start in pending.values.lazy.map(\.pendingStart) where start.notBefore <= now {
+            guard let job = liveJob(start.key.job), job.admits(start.cause) else { continue }
+            queues[StartQueue(start.cause, of: job), default: []].append(start)
         }
         var listed: [PendingStart] = []
         for (queue, pendingStarts) in queues {

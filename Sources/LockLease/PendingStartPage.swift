@@ -15,7 +15,7 @@ package enum PendingStartFilter: Equatable, Sendable {
 
     func matches(_ start: PendingStart) -> Bool {
         switch self {
-        case .tenant(let tenant): tenant == nil || start.name.tenant == tenant
+        case .tenant(let tenant): tenant.isNil(or: start.name.tenant)
         case .id(let id): start.id == id
         case .repetitions(let jobs):
             start.key.attempt > 1 && !start.cause.isBackfill && jobs.contains(start.key.job)

@@ -33,10 +33,7 @@ package struct RunPruneSchedule {
     /// batches.
     package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? nil : slice.last
-        let jobs = Set(active).union(slice).sorted()
-        return stride(from: 0, to: jobs.count, by: Self.batchSize).map { start in
-            jobs[start..<min(start + Self.batchSize, jobs.count)]
-        }
+        return Set(active).union(slice).sorted().slices(ofAtMost: Self.batchSize)
     }
 }
 
@@ -57,7 +54,8 @@ extension RunFilter {
     /// It allows ten minutes of clock skew on the node that made the id. `nil` when filtering by
     /// job: those runs are few, and decisions to start a run depend on them.
     package var lowestID: String? {
-        guard job == nil, let from, from > Instant(unixSeconds: 600) else { return nil }
-        return RunID.first(at: from - .seconds(600))
+        let clockSkew = Duration.seconds(600)
+        guard job == nil, let from, from > .epoch + clockSkew else { return nil }
+        return RunID.first(at: from - clockSkew)
     }
 }

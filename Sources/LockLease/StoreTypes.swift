@@ -149,6 +149,9 @@ package struct ObjectEdit: Equatable, Sendable {
 
 /// The job settings that the store uses to decide claims, finishes and takeovers.
 package struct ClaimPolicy: Equatable, Sendable {
+    /// For pings and approvals, whose attempts do no work that a repetition would double.
+    private static let alwaysRepeated = NodeLossPolicy.retry(limit: 100)
+
     package var isEnabled: Bool
     package var overlap: OverlapPolicy
     package var retries: RetryPolicy
@@ -181,10 +184,10 @@ package struct ClaimPolicy: Equatable, Sendable {
         // A rejected approval is not retried, but one whose node was lost can safely wait again.
         // Pings (reports from external jobs) are queued, so that each is recorded once, in order.
         if case .ping = job.spec.task {
-            (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), .retry(limit: 100))
+            (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), Self.alwaysRepeated)
         }
         if case .approval = job.spec.task {
-            (retries, nodeLoss) = (RetryPolicy(), .retry(limit: 100))
+            (retries, nodeLoss) = (RetryPolicy(), Self.alwaysRepeated)
         }
     }
 }

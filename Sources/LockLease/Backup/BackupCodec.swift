@@ -7,12 +7,10 @@ package import Vocabulary
 package enum BackupCodec {
     /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {
-        var writer = ByteWriter()
-        writer.put(each: objects) { writer, object in
+        text(each: objects) { writer, object in
             writer.put(object.record.bytes)
             writer.put(object.cursor)
         }
-        return Base64Codec.text(writer.bytes)
     }
 
     /// Encodes runs and skips for ``history(in:)``.
@@ -20,23 +18,26 @@ package enum BackupCodec {
 
     /// Encodes entries for ``ledger(in:)``, omitting the store-specific keys under `local/`.
     package static func text(of ledger: [LedgerEntry]) -> String {
-        var writer = ByteWriter()
-        writer.put(each: ledger.filter { !$0.key.hasPrefix("local/") }) { writer, entry in
+        text(each: ledger.filter { !$0.key.hasPrefix("local/") }) { writer, entry in
             writer.put(entry.key)
             writer.put(entry.value)
         }
-        return Base64Codec.text(writer.bytes)
     }
 
     /// Encodes `timers` for ``timers(in:)``.
     package static func text(of timers: [TimerRecord]) -> String {
-        var writer = ByteWriter()
-        writer.put(each: timers) { writer, timer in
+        text(each: timers) { writer, timer in
             writer.put(timer.id.job.text)
             writer.put(timer.id.key.text)
             writer.put(timer.bytes)
         }
-        return Base64Codec.text(writer.bytes)
+    }
+
+    private static func text<Item>(
+        each items: [Item],
+        _ put: (inout ByteWriter, Item) -> Void
+    ) -> String {
+        Base64Codec.text(modified(ByteWriter()) { $0.put(each: items, put) }.bytes)
     }
 
     /// Decodes the timers in `text`, or returns `nil` if any is invalid in a backup.

@@ -13,6 +13,8 @@ extension FlowStep {
     static let copiedListBytes = 262_144
     /// The most names recorded of results that were dropped, for example for being too large.
     private static let droppedNameLimit = 128
+    /// The most bytes of inputs in the record of an unsharded run or first shard, and of others.
+    private static let recordedInputBytes = (first: 65_536, other: 1_024)
 
     /// Resolves each unset parameter; the value then applies to all of the step's attempts.
     ///
@@ -110,6 +112,7 @@ extension FlowStep {
         where dropped[ResultName.shardsPrefix + name] == nil {
             shards.results[name, default: [:]][shard] = given[name]
         }
+        // In a JSON array, each value also takes two quotes and a comma.
         func size(_ name: String) -> Int {
             (shards.results[name] ?? [:]).values.reduce(name.utf8.count) { $0 + $1.utf8.count + 3 }
         }
@@ -152,7 +155,8 @@ extension FlowStep {
         var values = RunValues()
         values.origin = origin
         let given = inputs.filter { InputName.matches($0.key) }
-        let limit = key.shard.index == 1 ? 65_536 : 1_024
+        let limit =
+            key.shard.index == 1 ? Self.recordedInputBytes.first : Self.recordedInputBytes.other
         guard given.byteCount + startParameters.byteCount <= limit else { return values }
         values.inputs = given
         values.startParameters = startParameters

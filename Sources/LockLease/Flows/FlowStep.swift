@@ -155,9 +155,12 @@ struct StepIndex {
         open.removeAll { $0 == time }
         finished.removeAll { $0 == time }
         if isFinished { finished.append(time) } else { open.append(time) }
-        let evicted =
-            finished.count > Self.finishedLimit
-            ? finished.removeFirst() : open.count > 2 * Self.backlogLimit ? open.removeFirst() : nil
+        var evicted: Instant?
+        if finished.count > Self.finishedLimit {
+            evicted = finished.removeFirst()
+        } else if open.count > 2 * Self.backlogLimit {
+            evicted = open.removeFirst()
+        }
         horizon = max(horizon, evicted ?? horizon)
         return evicted
     }

@@ -57,9 +57,7 @@ extension StoreModel {
         at now: Instant
     ) {
         self.now = now
-        guard let job = jobs[key.job]?.cursor, !job.isDeleted,
-            job.policy.flow != nil || cause.isShard
-        else { return }
+        guard let job = liveJob(key.job), job.policy.flow != nil || cause.isShard else { return }
         var step = step(job.uid, key.scheduledTime)
         step.lastRun = run ?? step.lastRun
         if cause.isShard { step.record(lost: dropped.keys, shardSucceeded: state.isSuccessful) }
@@ -76,19 +74,17 @@ extension StoreModel {
     }
 
     /// Removes a pending start, and ends the step that was waiting for it.
-    mutating func withdraw(_ pendingStart: PendingStart) {
-        pending[pendingStart.id] = nil
-        guard jobs[pendingStart.key.job]?.cursor.policy.flow != nil || pendingStart.cause.isShard
-        else {
-            return
-        }
-        var step = step(pendingStart.key.job, pendingStart.key.scheduledTime)
-        if pendingStart.cause.hasOwnTime, step.phase != .begun {
+    mutating func withdraw(_ start: PendingStart) {
+        let (key, cause) = (start.key, start.cause)
+        pending[start.id] = nil
+        guard jobs[key.job]?.cursor.policy.flow != nil || cause.isShard else { return }
+        var step = step(key.job, key.scheduledTime)
+        if cause.hasOwnTime, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startCancelled().text)
-            return save(step, pendingStart.key.job, pendingStart.key.scheduledTime)
+            return save(step, key.job, key.scheduledTime)
         }
-        guard step.phase == .begun || pendingStart.cause == .after else { return }
-        recordOutcome(pendingStart.key, pendingStart.cause, as: .killed, at: now)
+        guard step.phase == .begun || cause == .after else { return }
+        recordOutcome(key, cause, as: .killed, at: now)
     }
 
     /// Saves a finished step, and advances its downstream jobs.
@@ -272,17 +268,16 @@ extension StoreModel {
     /// Starts the steps of `job` that were waiting only for this step of `other` to finish.
     private mutating func release(_ job: JobCursor, after other: JobCursor, _ time: Instant) {
         guard let need = job.flow.needs.first(where: { $0.job == other.uid }) else { return }
-        for pendingStart in pendingStarts(of: job.uid)
-        where pendingStart.cause == .after && pendingStart.notBefore > now {
-            var step = step(job.uid, pendingStart.key.scheduledTime)
-            guard step.phase == .waiting, step.awaited[need.name].isNil(or: time) else {
-                continue
-            }
+        for timeout in pendingStarts(of: job.uid)
+        where timeout.cause == .after && timeout.notBefore > now {
+            let ownTime = timeout.key.scheduledTime
+            var step = step(job.uid, ownTime)
+            guard step.phase == .waiting, step.awaited[need.name].isNil(or: time) else { continue }
             copyUpstream(need, time, &step, for: job)
-            save(step, job.uid, pendingStart.key.scheduledTime)
+            save(step, job.uid, ownTime)
             guard step.meets(job.flow) else { continue }
-            pending[pendingStart.id] = nil
-            start(step, of: job, pendingStart.key.scheduledTime, .after)
+            pending[timeout.id] = nil
+            start(step, of: job, ownTime, .after)
         }
     }
 }

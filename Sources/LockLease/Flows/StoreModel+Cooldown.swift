@@ -4,6 +4,9 @@ package import Vocabulary
 
 /// A job's cooldown state, kept in the ledger (the store's key-value table).
 package struct Cooldown: StoreEncodable {
+    /// How far ``lastEnd`` may lie ahead, beyond the cooldown's length, and still be believed.
+    private static let clockTolerance = Duration.seconds(60)
+
     fileprivate var lastEnd: Instant
     /// The latest time to which a start was deferred; an edit may since have shortened the wait.
     fileprivate var heldUntil: Instant
@@ -29,7 +32,7 @@ package struct Cooldown: StoreEncodable {
     /// When a cooldown of `length` ends or ended.
     package func end(of length: Duration, at now: Instant) -> Instant {
         // A time written by a clock that was far ahead must not block the job until then.
-        let isImplausible = now.duration(to: lastEnd) > length + .seconds(60)
+        let isImplausible = now.duration(to: lastEnd) > length + Self.clockTolerance
         return isImplausible || lastEnd == .epoch ? .epoch : lastEnd + length
     }
 }
@@ -37,8 +40,7 @@ package struct Cooldown: StoreEncodable {
 extension StoreModel {
     /// Starts the cooldown of the job of `run`, if it has one.
     mutating func beginCooldown(after run: RunRecord) {
-        guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.policy.flow?.cooldown != nil
-        else { return }
+        guard let job = liveJob(run.key.job), job.policy.flow?.cooldown != nil else { return }
         updateCooldown(of: job) { [now] in $0.lastEnd = now }
     }
 

@@ -77,7 +77,7 @@ extension StoreModel {
     /// Returns the job unless it is deleted, and requests it if it is not loaded.
     mutating func job(_ uid: UID) -> JobCursor? {
         if jobs[uid] == nil { require(.job(uid)) } else { facts?.consult(.job(uid)) }
-        return jobs[uid].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
+        return liveJob(uid)
     }
 
     /// Returns a value of the ledger (the key-value table), and requests it if it is not loaded.

@@ -24,6 +24,8 @@ package struct AuditSource: Equatable, Sendable {
 package struct AuditEntry: Equatable, Sendable {
     /// The most characters in a line of a diff.
     private static let lineLimit = 500
+    /// The most lines of a diff, including the one that counts the omitted ones.
+    private static let diffLimit = 50
     /// The tenant name used for actions on the whole cluster.
     package static let cluster = "*"
 
@@ -51,7 +53,10 @@ package struct AuditEntry: Equatable, Sendable {
         self.subject = subject
         self.tenant = tenant
         self.at = at
-        let lines = diff.count > 50 ? diff.prefix(49) + ["… and \(diff.count - 49) more"] : diff
+        let kept = Self.diffLimit - 1
+        let lines =
+            diff.count > Self.diffLimit
+            ? diff.prefix(kept) + ["… and \(diff.count - kept) more"] : diff
         self.diff = lines.map { line in
             line.unicodeScalars.count > Self.lineLimit
                 ? String(line.unicodeScalars.prefix(Self.lineLimit - 1)) + "…" : line
@@ -90,7 +95,7 @@ extension AuditEntry: StoredValue {
             master: reader.text()
         )
         at = try reader.instant()
-        diff = try reader.list { try $0.text() }
+        diff = try reader.texts()
     }
 }
 

@@ -36,6 +36,9 @@ package struct LedgerEntry: Equatable, Sendable {
 
 /// A range of ledger keys, exclusive at both ends.
 package struct LedgerRange: Equatable, Sendable {
+    /// How many entries are read at a time.
+    fileprivate static let pageSize = 500
+
     package var after: String
     package var before: String
 
@@ -61,9 +64,9 @@ extension LeaseStore {
         var range = LedgerRange(under: prefix)
         var found: [LedgerEntry] = []
         while true {
-            let page = try await ledger(in: range, limit: 500)
+            let page = try await ledger(in: range, limit: LedgerRange.pageSize)
             found += page
-            guard page.count == 500, let last = page.last else { return found }
+            guard page.count == LedgerRange.pageSize, let last = page.last else { return found }
             range.after = last.key
         }
     }
@@ -72,12 +75,14 @@ extension LeaseStore {
     package func pruneLedger(at now: Instant) async throws(StoreError) {
         var due = LedgerRange(under: LedgerWrite.expiries)
         due.before = LedgerWrite.expiries + now.unixMilliseconds.ledgerKey
-        let expired = try await ledger(in: due, limit: 500)
+        let expired = try await ledger(in: due, limit: LedgerRange.pageSize)
         for entry in expired {
             try await clear(LedgerRange(under: String(decoding: entry.value, as: UTF8.self)))
         }
         if !expired.isEmpty { try await post(expired.map { .remove($0.key) }) }
-        if expired.count == 500, !Task.isCancelled { try await pruneLedger(at: now) }
+        if expired.count == LedgerRange.pageSize, !Task.isCancelled {
+            try await pruneLedger(at: now)
+        }
     }
 
     /// Removes the keys in `range` in small commits, so that other calls can proceed in between.

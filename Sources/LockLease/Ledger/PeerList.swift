@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// The sessions whose holders the owner of a session asks in an outage; it outlasts that session.
-package struct PeerList: Equatable, Sendable, StoreEncodable {
+package struct PeerList: Equatable, Sendable, StoredValue {
     package static let prefix = "local/peers/"
 
     /// The term of the owner's session.
@@ -15,8 +15,7 @@ package struct PeerList: Equatable, Sendable, StoreEncodable {
         self.sessions = sessions
     }
 
-    package init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = ByteReader(bytes)
+    package init(from reader: inout ByteReader) throws(UnreadableValue) {
         term = try reader.duration()
         sessions = Set(try reader.list { SessionID(try $0.number()) })
     }

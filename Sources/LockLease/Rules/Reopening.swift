@@ -39,23 +39,21 @@ package struct Reopening: Equatable, Sendable {
         for range in unrun.sorted(by: { $0.after < $1.after })
         where now < range.through && range.through <= cursor {
             var joined = open
-            for part in range.without(taken) {
-                if let last = joined.indices.last, part.after <= joined[last].through {
-                    joined[last].through = max(joined[last].through, part.through)
-                } else {
-                    joined.append(part)
-                }
-            }
+            for part in range.without(taken) { joined.join(part) }
             guard joined.count < Self.rangeLimit else { break }
             open = joined
-            if let last = self.unrun.indices.last, range.after <= self.unrun[last].through {
-                self.unrun[last].through = max(self.unrun[last].through, range.through)
-            } else {
-                self.unrun.append(range)
-            }
+            self.unrun.join(range)
         }
         start = min(now, open.first?.after ?? now)
         decided = TimeRange(after: start, through: cursor).without(open)
+    }
+}
+
+extension [TimeRange] {
+    /// Appends `range`, or extends the last range if the two touch.
+    fileprivate mutating func join(_ range: TimeRange) {
+        guard let last, range.after <= last.through else { return append(range) }
+        self[count - 1].through = Swift.max(last.through, range.through)
     }
 }
 

@@ -135,9 +135,7 @@ extension PackedReader {
             notBefore: Instant(unixMilliseconds: notBefore)
         )
     }
-}
 
-extension PackedReader {
     /// Decodes the outcomes of a repeated claim, and throws if there are fewer than `items`.
     ///
     /// A run that is already closed and pruned is omitted, since it needs no second start.

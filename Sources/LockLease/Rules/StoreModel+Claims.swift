@@ -10,6 +10,9 @@ extension ClaimOutcome {
 }
 
 extension StoreModel {
+    /// The new pending starts, and the bytes of run values, at which a claim defers further flows.
+    private static let claimLimit = (starts: 1_000, valueBytes: 256 << 10)
+
     /// Decides which of `items` the node of `session` may run; a repeated `id` wins the same runs.
     package mutating func claim(
         _ session: SessionID,
@@ -32,9 +35,9 @@ extension StoreModel {
             claimContext = item.snapshot
             guard item.snapshot != nil else { return decide(item, for: view, &hasKilled) }
             // Shards and values must not make the commit too large; the rest is claimed later.
-            guard counters.pendingStarts - startsBefore < 1_000, valueBytes < 256 << 10 else {
-                return .early(clock: now)
-            }
+            guard counters.pendingStarts - startsBefore < Self.claimLimit.starts,
+                valueBytes < Self.claimLimit.valueBytes
+            else { return .early(clock: now) }
             let outcome = decide(item, for: view, &hasKilled)
             for run in item.runIDs { valueBytes += runs[run]?.record.details.count ?? 0 }
             return outcome
@@ -55,7 +58,7 @@ extension StoreModel {
         for session: SessionView,
         _ hasKilled: inout Bool
     ) -> ClaimOutcome {
-        guard let job = jobs[item.job]?.cursor, !job.isDeleted else { return .gone }
+        guard let job = liveJob(item.job) else { return .gone }
         guard job.revision == item.revision else { return .stale(current: job.revision) }
         facts?.subject = job.uid
         enterFlow(of: job)
@@ -321,12 +324,8 @@ extension StoreModel {
         let job = cursor.uid
         // A burst takes times ahead of the clock, whose runs may have ended already.
         let finished = cursor.policy.flow == nil ? [] : index(of: job)?.finished ?? []
-        let taken = Set(
-            runs.values.map(\.record.key).filter { $0.job == job }.map(\.scheduledTime)
-                + pending.values.map(\.pendingStart.key).filter { $0.job == job }.map(
-                    \.scheduledTime
-                )
-        ).union(finished)
+        let keys = runs.values.map(\.record.key) + pending.values.map(\.pendingStart.key)
+        let taken = Set(keys.filter { $0.job == job }.map(\.scheduledTime) + finished)
         var time = now
         while time.unixMilliseconds % 1_000 == 0 || taken.contains(time) {
             time = time + .milliseconds(1)
@@ -352,10 +351,8 @@ extension StoreModel {
         if start.cause.isShard { haltShards(of: job, start.key.scheduledTime) }
         withdraw(start)
         if start.cause.isOfSchedule {
-            var skip = SkipRange.single(
-                start.key.scheduledTime,
-                because: author == nil ? .overlap : .cancelled
-            )
+            let reason: SkipReason = author == nil ? .overlap : .cancelled
+            var skip = SkipRange.single(start.key.scheduledTime, because: reason)
             skip.author = author
             put(skip, of: job)
         } else if let author, let previous = start.cause.previousRun,

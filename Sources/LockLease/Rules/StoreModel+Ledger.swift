@@ -51,9 +51,8 @@ extension StoreModel {
     }
 
     func runQuota(of tenant: String) -> RunQuota? {
-        ledger.isEmpty
-            ? nil
-            : ledger[RunQuota.key(tenant)].flatMap { bytes in ifValid { try RunQuota(bytes) } }
+        guard !ledger.isEmpty, let bytes = ledger[RunQuota.key(tenant)] else { return nil }
+        return ifValid { try RunQuota(bytes) }
     }
 
     /// How many more runs `tenant` may start, and the quota that refuses more; `nil` without one.

@@ -45,11 +45,9 @@ extension CommitInfo {
             ObjectEdit(key: key, expecting: expecting, uid: edit.uid, change: edit.change)
         }
         var record = try apply(part(edit.sourceKey, .version(version)), to: source)
+        let asNewJob = try apply(part(edit.key, .absent), to: current)
         record.key = edit.key
-        record.version = max(
-            record.version,
-            try apply(part(edit.key, .absent), to: current).version
-        )
+        record.version = max(record.version, asNewJob.version)
         return record
     }
 

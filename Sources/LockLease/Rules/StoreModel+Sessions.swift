@@ -78,12 +78,7 @@ extension StoreModel {
         guard let isLive = isLive(session) else { throw .sessionLost }
         guard isLive else { return }
         end(session)
-        var affectsStarts = false
-        for run in open(where: { $0.session == session }) {
-            let reason = Reasons.endings.sessionClosed(run.record.node)
-            affectsStarts = lose(run, because: reason) || affectsStarts
-        }
-        countWrite(pendingStarts: affectsStarts)
+        lose(open { $0.session == session }) { Reasons.endings.sessionClosed($0) }
     }
 
     /// Closes up to `limit` open runs of the session `dead` as lost, except the `spared` ones.
@@ -99,12 +94,7 @@ extension StoreModel {
         guard isLive(dead) == false else { return [] }
         let lost = open { $0.session == dead && !spared.contains($0.id) }.prefix(max(0, limit))
         guard !lost.isEmpty else { return [] }
-        var affectsStarts = false
-        for run in lost {
-            let reason = Reasons.endings.nodeLost(run.record.node)
-            affectsStarts = lose(run, because: reason) || affectsStarts
-        }
-        countWrite(pendingStarts: affectsStarts)
+        lose(lost) { Reasons.endings.nodeLost($0) }
         return lost.compactMap { runs[$0.record.id]?.record }
     }
 
@@ -172,11 +162,15 @@ extension StoreModel {
         record(Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)), of: run)
     }
 
-    /// Closes a run whose node cannot confirm its end; returns whether any pending start may now be
-    /// due.
-    private mutating func lose(_ run: StoredRun, because reason: Reason) -> Bool {
-        let ending = RunEnding(reason, unconfirmedEnd: .nodeSilent)
-        return close(run, Completion(closing: run, as: .lost, ending)).hasMovedStarts
+    /// Closes runs whose node cannot confirm their end, and counts the write.
+    private mutating func lose(_ lost: some Sequence<StoredRun>, reason: (NodeName) -> Reason) {
+        var affectsStarts = false
+        for run in lost {
+            let ending = RunEnding(reason(run.record.node), unconfirmedEnd: .nodeSilent)
+            let closed = close(run, Completion(closing: run, as: .lost, ending))
+            if closed.hasMovedStarts { affectsStarts = true }
+        }
+        countWrite(pendingStarts: affectsStarts)
     }
 
     /// Ends `run` and schedules any retry; also returns whether its job has pending starts.
@@ -222,10 +216,8 @@ extension StoreModel {
 
     /// Decides how `report` is recorded for `run`, and what follows.
     func conclusion(of run: StoredRun, _ report: Completion) -> RunConclusion {
-        let record = run.record
-        let job = jobs[record.key.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
         // A run with a kill order was meant to stop, however it ended.
-        let policy = record.kill == nil ? job?.policy : nil
+        let policy = run.record.kill == nil ? liveJob(run.record.key.job)?.policy : nil
         return RunConclusion(
             of: report,
             run.lineage,

@@ -142,6 +142,12 @@ package struct StoreModel {
         return found.sorted().compactMap { runs[$0] }
     }
 
+    /// The state of a job that is loaded and not deleted.
+    func liveJob(_ uid: UID) -> JobCursor? {
+        guard let job = jobs[uid]?.cursor, !job.isDeleted else { return nil }
+        return job
+    }
+
     func hasPending(_ job: UID) -> Bool {
         pending.values.contains { $0.pendingStart.key.job == job }
     }

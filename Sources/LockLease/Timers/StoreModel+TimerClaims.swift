@@ -69,10 +69,8 @@ extension StoreModel {
         let fence = FencingToken(number(of: call))
         call.outcome.grants.reserveCapacity(candidates.count)
         for (var timer, lowestBuild) in candidates {
-            var attempt = TimerAttempt(
-                run: RunID(at: now, timer.id.keyHash, claim.nonce),
-                of: job.name
-            )
+            let run = RunID(at: now, timer.id.keyHash, claim.nonce)
+            var attempt = TimerAttempt(run: run, of: job.name)
             attempt.number = timer.started + 1
             attempt.due = timer.plan.due
             attempt.fence = max(fence, FencingToken((timer.attempts.last?.fence.rawValue ?? 0) + 1))

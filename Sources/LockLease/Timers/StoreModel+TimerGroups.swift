@@ -140,10 +140,8 @@ extension StoreModel {
                     next = now
                 } else if first.at > now || left.count < entries.count {
                     let isBlocking = first.rank == GroupEntry.keptRank && left.count > 1
-                    next = min(
-                        max(now, first.at),
-                        isBlocking ? now + Self.keptTurnDelay : .endOfTime
-                    )
+                    let latest = isBlocking ? now + Self.keptTurnDelay : .endOfTime
+                    next = min(max(now, first.at), latest)
                 } else {
                     let isLocked =
                         timers[first.timer] == nil && !timerFacts.cutJobs.contains(turn.group.job)

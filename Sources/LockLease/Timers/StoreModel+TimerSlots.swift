@@ -78,11 +78,8 @@ extension StoreModel {
             admission.usageKeys.append(key)
             if let limit = runQuota(of: tenant)?.running {
                 let share = TimerUsage.share(of: limit)
-                admission.limit(
-                    to: share - used,
-                    by: .timerShare(share, limit: limit),
-                    until: nextPoll
-                )
+                let overShare = ClaimRefusal.timerShare(share, limit: limit)
+                admission.limit(to: share - used, by: overShare, until: nextPoll)
             }
             admission.limit(to: available, by: refusal, until: nextPoll)
         }
@@ -93,12 +90,9 @@ extension StoreModel {
             let (free, reserved) = poolCapacity(forTimersOf: job, in: pool, starts: starts, &call)
             let nextPoll = now + Self.poolPollInterval
             let size = limit(of: pool)
-            admission.limit(
-                to: free - reserved,
-                by: free > 0
-                    ? .reservedPool(pool.name, limit: size) : .fullPool(pool.name, limit: size),
-                until: nextPoll
-            )
+            let noSlot: ClaimRefusal =
+                free > 0 ? .reservedPool(pool.name, limit: size) : .fullPool(pool.name, limit: size)
+            admission.limit(to: free - reserved, by: noSlot, until: nextPoll)
             if var limiter {
                 let available = max(0, limiter.available - reserved)
                 limiter.consume(min(available, admission.count))

@@ -47,13 +47,16 @@ package struct HistoryAcceptance: StoreEncodable {
 }
 
 extension StoreModel {
+    /// How many sequence numbers each call has for its changes.
+    private static let sequencesPerCall: Int64 = 1_024
+
     /// Carries out `order`; see ``LeaseStore/timers(_:posting:)``.
     package mutating func execute(
         _ order: TimerOrder,
         at now: Instant
     ) throws(StoreError) -> TimerOutcome {
         self.now = now
-        let job = jobs[order.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
+        let job = liveJob(order.job)
         let acceptance = HistoryAcceptance(ledger[HistoryAcceptance.key])
         var call = TimerCall(acceptance: acceptance, outcome: TimerOutcome(at: now))
         switch order.action {
@@ -99,7 +102,7 @@ extension StoreModel {
 
     /// The ``TimerPlan/sequence`` of the change that `call` applies next.
     private func nextSequence(in call: TimerCall) -> Int64 {
-        number(of: call) &* 1_024 &+ Int64(call.outcome.responses.count)
+        number(of: call) &* Self.sequencesPerCall &+ Int64(call.outcome.responses.count)
     }
 
     /// Returns a timer, marked as failed if it may have run in the history that the store lost.
@@ -260,9 +263,8 @@ extension StoreModel {
             }
             save(timer, &call)
             let isRepeated = attempt.state == completion.state
-            return call.outcome.ends.append(
-                isRepeated ? .recorded(retry: nil) : .stale(attempt.state)
-            )
+            call.outcome.ends.append(isRepeated ? .recorded(retry: nil) : .stale(attempt.state))
+            return
         }
         for key in attempt.ledgerKeys { call.freesPool = releaseSlot(key) || call.freesPool }
         // Writes that the store lost may have ended this run, and even run the timer's replacement.

@@ -12,6 +12,8 @@ extension TimerRecord {
     private static let reasonBytes = 500
     /// The number of idempotency tokens kept in addition to the latest.
     private static let earlierTokenLimit = 31
+    /// The longest that a timer is postponed at a time while its own build is missing.
+    private static let buildDelayLimit = Duration.seconds(300)
 
     /// Creates a new timer from `setting`.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
@@ -36,11 +38,9 @@ extension TimerRecord {
     ///   changes nothing; otherwise `.replaced`.
     ///   The replacement of a running timer takes effect when the run ends.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
-        if setting.isDelivery, refusal != nil, state == .failed {
-            self = Self(id, setting, at: now)
-            return .created
-        }
-        if state == .expired, let keep = setting.keep, at + keep <= now {
+        let isRedelivery = setting.isDelivery && refusal != nil && state == .failed
+        let isKeyFree = state == .expired && setting.keep.map { at + $0 <= now } == true
+        if isRedelivery || isKeyFree {
             self = Self(id, setting, at: now)
             return .created
         }
@@ -235,7 +235,7 @@ extension TimerRecord {
         let due = firstDueTime ?? at
         firstDueTime = due
         // The delay grows with the wait, and the hash spreads many timers over it.
-        var longest = min(due.duration(to: now) / 2, .seconds(300))
+        var longest = min(due.duration(to: now) / 2, Self.buildDelayLimit)
         if let deadline = claim.deadline, !hasStarted {
             longest = min(longest, now.duration(to: due + deadline) / 2)
         }
@@ -308,7 +308,9 @@ extension TimerSetting {
     /// `timers.keep`, so counting from 1 is ambiguous only for a time that is long past.
     fileprivate func round(at now: Instant) -> Int? {
         let mayRepeatTime = time.resolved(from: now) + TimerSpec.shortestKeep <= now
-        return isFromOutbox || mayRepeatTime ? 1 << 48 + Int(requestToken % (1 << 48)) : nil
+        guard isFromOutbox || mayRepeatTime else { return nil }
+        let aboveCountedRounds: UInt64 = 1 << 48
+        return Int(aboveCountedRounds + requestToken % aboveCountedRounds)
     }
 }
 

@@ -9,17 +9,20 @@ extension [RunEvent] {
         for event in self {
             var body = ByteWriter()
             switch event {
-            case .claimed(let run): body.put(run: run)
+            case .claimed(let run):
+                writer.put(EventCode.claimed.rawValue)
+                body.put(run: run)
             case .ended(let run, let consequence):
+                writer.put(EventCode.ended.rawValue)
                 body.put(run: run)
                 body.put(consequence)
             case .skipped(let uid, let job, let range):
+                writer.put(EventCode.skipped.rawValue)
                 body.put(uid.text)
                 body.put(job: job)
                 body.put(range.through)
                 body.put(StoredSkip(range: range, at: .epoch).bytes)
             }
-            writer.put(event.kind)
             writer.put(body.bytes)
         }
         return writer.bytes
@@ -29,30 +32,23 @@ extension [RunEvent] {
         self = []
         var reader = ByteReader(bytes)
         while !reader.isAtEnd {
-            let kind = try reader.unsigned()
+            let kind = EventCode(rawValue: try reader.unsigned())
             var body = ByteReader(try reader.data())
             switch kind {
-            case 0: append(.claimed(try body.run()))
-            case 1: append(.ended(try body.run(), try body.consequence()))
-            case 2:
+            case .claimed: append(.claimed(try body.run()))
+            case .ended: append(.ended(try body.run(), try body.consequence()))
+            case .skipped:
                 let (uid, job) = (UID(try body.text()), try body.jobName())
                 let skip = try StoredSkip(through: try body.instant(), try body.data())
                 append(.skipped(uid, job, skip.range))
-            default: break
+            case nil: break
             }
         }
     }
 }
 
-extension RunEvent {
-    fileprivate var kind: UInt64 {
-        switch self {
-        case .claimed: 0
-        case .ended: 1
-        case .skipped: 2
-        }
-    }
-}
+/// The stored number of each kind of event.
+private enum EventCode: UInt64 { case claimed, ended, skipped }
 
 /// Encodes what follows a run's end; it is written last, so releases before 0.3.0 ignore it.
 private enum ConsequenceCode: UInt64 { case attempt, shardsPending, finished }

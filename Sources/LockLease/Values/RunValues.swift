@@ -91,6 +91,17 @@ extension ByteReader {
         return KillOrder(run: run, author: author, grace: grace, requestedAt: try instant())
     }
 
+    mutating func exit() throws(UnreadableValue) -> ExitStatus {
+        let kind = try unsigned()
+        let number = try number()
+        switch kind {
+        case 0: return .code(Int32(clamping: number))
+        case 1: return .signal(Int32(clamping: number))
+        case 2: return .httpStatus(Int(number))
+        default: throw UnreadableValue()
+        }
+    }
+
     package mutating func jobName() throws(UnreadableValue) -> ObjectKey {
         ObjectKey(tenant: try text(), kind: .job, name: try text())
     }
@@ -142,19 +153,6 @@ extension StoredRun: StoreEncodable {
         record.kill = try reader.optional { try $0.killOrder(of: id) }
         retry = try reader.optional { PendingStartID(try $0.number()) }
         if !reader.isAtEnd { record.read(details: try reader.data()) }
-    }
-}
-
-extension ByteReader {
-    mutating func exit() throws(UnreadableValue) -> ExitStatus {
-        let kind = try unsigned()
-        let number = try number()
-        switch kind {
-        case 0: return .code(Int32(clamping: number))
-        case 1: return .signal(Int32(clamping: number))
-        case 2: return .httpStatus(Int(number))
-        default: throw UnreadableValue()
-        }
     }
 }
 
