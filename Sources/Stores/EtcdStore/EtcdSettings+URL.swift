@@ -5,6 +5,8 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdSettings {
+    private static let defaultPort: UInt16 = 2_379
+    private static let prefixByteLimit = 200
     private static let hint = "Example: etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
     /// The names of the URL's options.
     package static let options = ["tls", "ca", "cert", "key", "quota", "compact"]
@@ -82,7 +84,7 @@ extension EtcdSettings {
             guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
                 throw invalid("\"\(part)\" is not a valid host:port")
             }
-            let number = port.isEmpty ? 2_379 : UInt16(port.dropFirst())
+            let number = port.isEmpty ? defaultPort : UInt16(port.dropFirst())
             guard let number, number > 0 else {
                 throw invalid("the port of \"\(part)\" must be from 1 to 65535")
             }
@@ -96,7 +98,7 @@ extension EtcdSettings {
     private static func prefix(_ text: Substring) throws(StoreError) -> String {
         let segments = text.split(separator: "/", omittingEmptySubsequences: false)
         let isValid = segments.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy(isNameByte) }
-        guard isValid, text.utf8.count <= 200 else {
+        guard isValid, text.utf8.count <= prefixByteLimit else {
             throw invalid(
                 "the hosts must be followed by a key prefix of letters, digits, '.', '-', '_'"
             )

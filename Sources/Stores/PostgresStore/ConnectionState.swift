@@ -23,6 +23,10 @@ final class ConnectionState: Sendable {
         var lastFailure: (error: StoreError, retryAt: Connection.Deadline)?
     }
 
+    private static let defaultConnectionLimit = 3
+    /// How long a failure to connect is still reported after its backoff.
+    private static let failureMemory = Duration.seconds(120)
+
     let url: SchemaAddress
     let settings: PostgresStoreSettings
     let connectionLimit: Int
@@ -33,7 +37,7 @@ final class ConnectionState: Sendable {
     init(_ url: SchemaAddress, _ settings: PostgresStoreSettings) {
         self.url = url
         self.settings = settings
-        connectionLimit = url.connections ?? 3
+        connectionLimit = url.connections ?? Self.defaultConnectionLimit
         // Keep two open, so that a claim that coincides with a renewal need not connect first.
         pool = ConnectionPool(limit: connectionLimit, keeping: min(2, connectionLimit))
     }
@@ -44,7 +48,7 @@ final class ConnectionState: Sendable {
     /// Why the last attempt to connect has failed, if that was within the last minutes.
     var recentConnectError: StoreError? {
         state.withLock {
-            $0.lastFailure.flatMap { .now < $0.retryAt + .seconds(120) ? $0.error : nil }
+            $0.lastFailure.flatMap { .now < $0.retryAt + Self.failureMemory ? $0.error : nil }
         }
     }
 

@@ -10,6 +10,8 @@ extension Row: SQLRow {
     package func text(at column: Int) -> String? { text(column) }
     package func flag(at column: Int) -> Bool? { flag(column) }
     package func bytes(at column: Int) -> [UInt8]? { bytes(column) }
+
+    func instant(_ column: Int) -> Instant? { integer(column).map(Instant.init(unixMilliseconds:)) }
 }
 
 /// A row together with the ``ColumnReader`` that reads it from left to right.
@@ -39,7 +41,7 @@ struct RowReader {
 
 extension Rows {
     /// The time in the first column, which must be the store's clock.
-    var clock: Instant { Instant(unixMilliseconds: first?.integer(0) ?? 0) }
+    var clock: Instant { first?.instant(0) ?? .epoch }
 
     func runs() throws(StoreError) -> [StoredRun] { try all("a run") { $0.run() } }
 

@@ -5,6 +5,8 @@ internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
+    private static let wraparoundWarningPercent = 50
+
     /// Reports conditions that degrade or will stop the server, as far as the database user can
     /// see.
     package func examine() async throws(StoreError) -> [Reason] {
@@ -18,12 +20,11 @@ extension PostgresLeaseStore {
             return reasons.longTransaction(row.text(0) ?? "", Int(row.integer(1) ?? 0), minutes)
         }
         warnings += rows[1].map { row in
-            (row.flag(1) == true ? reasons.preparedTransaction : reasons.unusedSlot)(
-                row.text(0) ?? ""
-            )
+            let warning = row.flag(1) == true ? reasons.preparedTransaction : reasons.unusedSlot
+            return warning(row.text(0) ?? "")
         }
         if rows[2].first?.flag(0) == true { warnings.append(reasons.noStandby()) }
-        if let percent = rows[3].first?.integer(0), percent >= 50 {
+        if let percent = rows[3].first?.integer(0), percent >= Self.wraparoundWarningPercent {
             warnings.append(reasons.wraparound(Int(percent)))
         }
         if let refusal = client.shared.recentConnectError {

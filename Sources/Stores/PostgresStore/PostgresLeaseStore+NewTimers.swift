@@ -8,6 +8,8 @@ internal import Vocabulary
 struct NewTimerBasis {
     fileprivate static let lifetime = Duration.seconds(1)
     fileprivate static let jobLimit = 64
+    /// How far the estimate of the store's clock may be off.
+    fileprivate static let toleranceMilliseconds = 20
 
     fileprivate let slice: Slice
     fileprivate let generation: Int
@@ -25,12 +27,12 @@ extension PostgresLeaseStore {
             WHERE EXISTS(SELECT 1 FROM cursor WHERE uid=$1 AND turn=$7)
             AND (SELECT value FROM ledger WHERE key='\(HistoryAcceptance.key)')
                 IS NOT DISTINCT FROM $8
-            AND (SELECT abs(\(SliceQuery.clock(9)) - $10)<=20)
+            AND (SELECT abs(\(SliceQuery.clock(9)) - $10)<=\(NewTimerBasis.toleranceMilliseconds))
             AND (SELECT count(*) FROM unnest($2) AS hash, LATERAL (
                 SELECT FROM timer WHERE mark=hash ORDER BY mark, job, key LIMIT 1) AS taken)=0
             RETURNING state)
         INSERT INTO timer_count(job, stripe, state, count)
-        SELECT $1, pg_backend_pid() % 32, state, count(*) FROM added GROUP BY state
+        SELECT $1, \(StoreDelta.ownStripe), state, count(*) FROM added GROUP BY state
         ON CONFLICT (job, state, stripe) DO UPDATE SET count=timer_count.count+excluded.count
         RETURNING state
         """

@@ -95,7 +95,7 @@ extension PostgresLeaseStore {
         let counts = results[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
         return PendingStartOutlook(
             due: try results[0].all("a trigger") { $0.pending().pendingStart },
-            next: results[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
+            next: results[1].first?.instant(1),
             clock: results[1].clock,
             waiting: Dictionary(counts, uniquingKeysWith: +)
         )

@@ -101,11 +101,9 @@ extension PostgresLeaseStore {
             let horizon = now + Instant.aheadTolerance
             let step = Step(sql, [.instant(now), .texts(Array(jobs)), .instant(horizon)])
             let ids = try client.sweep([step])[0].all("a run") { $0.text() }
-            for start in stride(from: 0, to: ids.count, by: RunPruneSchedule.pageSize) {
-                let some = Array(ids[start..<min(start + RunPruneSchedule.pageSize, ids.count)])
-                count += try sweep([
-                    Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
-                ])
+            for page in ids.slices(ofAtMost: RunPruneSchedule.pageSize) {
+                let delete = Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(Array(page))])
+                count += try sweep([delete])
             }
             // An older failure may now be a job's newest run, which the table `failure` must list.
             if !ids.isEmpty { try recordFailures(of: Array(jobs)) }

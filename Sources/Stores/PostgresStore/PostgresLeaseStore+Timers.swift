@@ -36,7 +36,9 @@ extension PostgresLeaseStore {
     }
 
     package func timerPage(_ query: TimerQuery, bytes: Int) throws(StoreError) -> TimerPage {
-        try client.read([TimerStatements.step(for: query, bytes: bytes)])[0].timerPage()
+        let rows = try client.read([TimerStatements.step(for: query, bytes: bytes)])[0]
+        let isCut = rows.map { $0.integer(3) == 1 }.contains(true)
+        return TimerPage(try rows.all("a timer") { $0.timer() }, isCut: isCut)
     }
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
@@ -49,18 +51,13 @@ extension PostgresLeaseStore {
             summary.add(
                 Int(row.integer(3) ?? 0),
                 state,
-                since: row.integer(4).map(Instant.init(unixMilliseconds:)),
+                since: row.instant(4),
                 of: UID(job),
                 named: row.text(6).map {
                     ObjectKey(tenant: row.text(5) ?? "", kind: .job, name: $0)
                 }
             )
-            let (grouped, turn) = (row.integer(7), row.integer(8))
-            summary.addGroups(
-                since: grouped.map(Instant.init(unixMilliseconds:)),
-                turn: turn.map(Instant.init(unixMilliseconds:)),
-                of: UID(job)
-            )
+            summary.addGroups(since: row.instant(7), turn: row.instant(8), of: UID(job))
         }
         return summary
     }
@@ -147,10 +144,10 @@ extension PostgresLeaseStore {
             let groups = slice.model.groupsWithTurn(in: claim, of: job, at: slice.now)
             return groups.map { ($0, claim.depth(amongGroups: groups.count)) }
         }
-        _ = try extend(&slice, with: [GroupStatements.fronts(of: depths)])
+        try extend(&slice, with: [GroupStatements.fronts(of: depths)])
         let due = claims.map { slice.model.groupedTimers(for: $0.claim, of: $0.job, at: slice.now) }
         guard due.contains(where: { !$0.isEmpty }) else { return }
-        _ = try extend(&slice, with: [.timers(TimerStatements.lockIfFree(due), for: orders)])
+        try extend(&slice, with: [.timers(TimerStatements.lockIfFree(due), for: orders)])
     }
 
     /// Loads the data for `orders` in one round trip, and more for claims with a quota or groups.
@@ -240,12 +237,5 @@ extension TimerOrder {
     /// The most timers that a claim or a report of ends changes; `nil` for other orders.
     var sharedTimerCount: Int? {
         if case .finish(let ends) = action { ends.count } else { claim?.limit }
-    }
-}
-
-extension Rows {
-    fileprivate func timerPage() throws(StoreError) -> TimerPage {
-        let isCut = map { $0.integer(3) == 1 }.contains(true)
-        return TimerPage(try all("a timer") { $0.timer() }, isCut: isCut)
     }
 }

@@ -101,7 +101,7 @@ extension PostgresLeaseStore {
                 lockMode = .locking
             } catch {
                 let failure = QueryFailure(error)
-                if !failure.needsNoRollback { client.rollBack() }
+                if failure.needsRollback { client.rollBack() }
                 guard case .conflict = failure, attempt < Self.attemptLimit,
                     ContinuousClock.now < deadline
                 else { throw client.storeError(failure, isSplit: call.isSplitIfRefused) }
@@ -192,9 +192,7 @@ extension PostgresLeaseStore {
             cache.remember(decision.delta.cursors.put.map(\.value), slice)
         }
         // The last statement, which updates the session's or the store's row, may return the clock.
-        if let reading = results.last?.first?.integer(0) {
-            cache.recordClock(Instant(unixMilliseconds: reading))
-        }
+        if let reading = results.last?.first?.instant(0) { cache.recordClock(reading) }
         if decision.delta.shouldNotifyMembers { pulses.hint() }
     }
 

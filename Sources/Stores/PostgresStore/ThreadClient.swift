@@ -20,10 +20,7 @@ enum QueryFailure: Error {
         self = error as? Self ?? .store(StoreError(converting: error))
     }
 
-    /// Whether there is nothing to roll back.
-    var needsNoRollback: Bool {
-        if case .unavailable = self { true } else { false }
-    }
+    var needsRollback: Bool { if case .unavailable = self { false } else { true } }
 }
 
 /// The database client of one of a store's threads, which maps failures to store errors.

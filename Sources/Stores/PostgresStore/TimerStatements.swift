@@ -258,11 +258,11 @@ extension StoreDelta {
             WHERE timer.ctid=changed.location RETURNING 1)
         SELECT 1 FROM updated HAVING 1/(count(*)=cardinality($1))::int4=0
         """
-    /// SQL that updates counts in about one row per connection; a single row would serialize
-    /// commits.
+    /// SQL for this connection's row among a job's counts; a single row would serialize commits.
+    static let ownStripe = "pg_backend_pid() % 32"
     private static let count = """
         INSERT INTO timer_count(stripe, job, state, count)
-        SELECT pg_backend_pid() % 32, * FROM unnest($1::text[], $2::int8[], $3::int8[])
+        SELECT \(ownStripe), * FROM unnest($1::text[], $2::int8[], $3::int8[])
         ON CONFLICT (job, state, stripe) DO UPDATE SET count=timer_count.count+excluded.count
         """
     private static let deleteCounts = """

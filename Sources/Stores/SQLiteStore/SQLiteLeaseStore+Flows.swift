@@ -26,19 +26,13 @@ extension StoreFile {
         for job in facts.jobsWithWork {
             try loadStarts(where: isOfJob, [.text(job.text)], into: &model)
             guard model.jobs[job]?.cursor.open != 0 else { continue }
-            try loadRuns(
-                where:
-                    "id IN (SELECT id FROM run INDEXED BY run_open WHERE state='open') AND +uid=?",
-                [.text(job.text)],
-                into: &model
-            )
+            let open =
+                "id IN (SELECT id FROM run INDEXED BY run_open WHERE state='open') AND +uid=?"
+            try loadRuns(where: open, [.text(job.text)], into: &model)
         }
         for key in facts.historyKeys {
-            try loadRuns(
-                where: "uid=? AND instant=?",
-                [.text(key.job.text), .instant(key.scheduledTime)],
-                into: &model
-            )
+            let values: [SQLValue] = [.text(key.job.text), .instant(key.scheduledTime)]
+            try loadRuns(where: "uid=? AND instant=?", values, into: &model)
         }
         model.facts?.add(facts)
     }

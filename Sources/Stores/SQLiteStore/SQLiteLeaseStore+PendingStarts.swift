@@ -39,12 +39,12 @@ extension SQLiteLeaseStore {
         let next = try file.first(
             "SELECT min(not_before) FROM pending WHERE not_before>?",
             [.instant(now)]
-        ) { $0.optionalInteger(0) }
+        ) { $0.optionalInstant(0) }
         let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
         let counts = try file.rows(counting, []) { (UID($0.text(0)), Int($0.integer(1))) }
         return PendingStartOutlook(
             due: found.map(\.pendingStart),
-            next: (next ?? nil).map(Instant.init(unixMilliseconds:)),
+            next: next ?? nil,
             clock: now,
             waiting: Dictionary(uniqueKeysWithValues: counts)
         )

@@ -90,10 +90,8 @@ extension SQLiteLeaseStore {
             recent = (jobs, count, changes, runs)
             return runs
         }
-        return RecentRuns(
-            found,
-            sessions: found.contains(where: \.state.isOpen) ? try sessions() : []
-        )
+        let hasOpenRuns = found.contains(where: \.state.isOpen)
+        return RecentRuns(found, sessions: hasOpenRuns ? try sessions() : [])
     }
 
     package func newestSkips(
@@ -129,9 +127,7 @@ extension SQLiteLeaseStore {
         for session in prunable { locks.clear(session) }
         return count
     }
-}
 
-extension SQLiteLeaseStore {
     /// SQL for the jobs with recent runs; without the `+`, SQLite scans all runs in job order.
     static let activeJobs = "SELECT DISTINCT +uid FROM run WHERE id>=?"
 

@@ -55,8 +55,7 @@ extension SQLiteLeaseStore {
             let (grouped, turn) = (row.optionalInstant(6), row.optionalInstant(7))
             summary.addGroups(since: grouped, turn: turn, of: UID(row.text(0)))
         }
-        let large = try file().rows("SELECT 1 FROM large_timer LIMIT 1", []) { $0.integer(0) }
-        summary.hasNewerLayout = !large.isEmpty
+        summary.hasNewerLayout = try file().integer("SELECT 1 FROM large_timer LIMIT 1") != nil
         return summary
     }
 }
@@ -65,7 +64,12 @@ extension StoreFile {
     /// SQL that selects a job's timers in one state, through the index that orders them by time.
     private static let inOrder = "INDEXED BY timer_place WHERE job=? AND state=?"
     /// SQL for whether a timer is in the hash buckets in which the node claims first.
-    static let isInBuckets = "(? >> (mark % \(TimerBuckets.count))) & 1"
+    private static let isInBuckets = "(? >> (mark % \(TimerBuckets.count))) & 1"
+    /// SQL for the first rows that a claim may have; it takes ``TimerClaim/values(at:)``.
+    static let firstClaimable = """
+        at BETWEEN ? AND ? AND (at<=? OR \(isInBuckets))
+        ORDER BY at, mark LIMIT ?
+        """
 
     fileprivate func load(
         for order: TimerOrder,
@@ -108,14 +112,11 @@ extension StoreFile {
         _ query: TimerQuery,
         _ remaining: inout Int
     ) throws(StoreError) -> [TimerRecord] {
-        if case .withHash = query { remaining = .max }
         switch query {
         case .withHash(let hash):
-            return try timers(
-                "WHERE mark=? ORDER BY job, key",
-                [.integer(hash.rawValue)],
-                &remaining
-            )
+            remaining = .max
+            let clause = "WHERE mark=? ORDER BY job, key"
+            return try timers(clause, [.integer(hash.rawValue)], &remaining)
         case .all(let after, let limit):
             return try timers(
                 "WHERE (mark, job, key)>(?, ?, ?) ORDER BY mark, job, key LIMIT ?",
@@ -163,16 +164,8 @@ extension StoreFile {
         _ remaining: inout Int
     ) throws -> [TimerRecord] {
         try timers(
-            """
-            \(Self.inOrder) AND at BETWEEN ? AND ? AND (at<=? OR \(Self.isInBuckets))
-            ORDER BY at, mark LIMIT ?
-            """,
-            [
-                .text(job.text), .integer(TimerState.waiting.code), .instant(claim.earliest),
-                .instant(now),
-                .instant(now - claim.takeoverDelay),
-                .integer(Int64(claim.buckets.rawValue)), .integer(max(0, claim.limit)),
-            ],
+            "\(Self.inOrder) AND \(Self.firstClaimable)",
+            [.text(job.text), .integer(TimerState.waiting.code)] + claim.values(at: now),
             &remaining
         )
     }
@@ -270,6 +263,15 @@ extension StoreFile {
         guard !delta.timers.removed.isEmpty else { return }
         let isEmpty = "NOT EXISTS(SELECT 1 FROM timer_count WHERE job=?1)"
         try run("DELETE FROM group_turn WHERE job=?1 AND \(isEmpty)", [.text(job.text)])
+    }
+}
+
+extension TimerClaim {
+    func values(at now: Instant) -> [SQLValue] {
+        [
+            .instant(earliest), .instant(now), .instant(now - takeoverDelay),
+            .integer(Int64(buckets.rawValue)), .integer(max(0, limit)),
+        ]
     }
 }
 

@@ -151,9 +151,10 @@ extension SQLiteLeaseStore {
     /// - Precondition: This process has no connection, since closing the file drops all its locks.
     package static func checkLog(beside path: String) throws(StoreError) {
         let log = ifSuccessful { try FileStore.beginning(of: path + "-wal", limit: 1) }
-        guard log?.isEmpty == false,
-            ifSuccessful({ try FileStore.beginning(of: path, limit: 19) })?.dropFirst(18) == [1]
-        else { return }
+        guard log?.isEmpty == false else { return }
+        let (versionOffset, rollbackMode) = (18, UInt8(1))
+        let header = ifSuccessful { try FileStore.beginning(of: path, limit: versionOffset + 1) }
+        guard header?.dropFirst(versionOffset) == [rollbackMode] else { return }
         throw .incompatible(
             """
             \(path) was restored, but \(path)-wal belongs to the former file. Stop all members, \

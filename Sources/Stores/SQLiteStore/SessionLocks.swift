@@ -28,7 +28,8 @@ struct SessionLocks: ~Copyable {
             try FileStore.makeFolder(folder, mode: 0o700)
             let lock = try FileLock(path: file(of: session))
             guard try lock.tryLock() else {
-                throw SystemError(code: 11, while: "lock \(file(of: session))")
+                let wouldBlock: Int32 = 11
+                throw SystemError(code: wouldBlock, while: "lock \(file(of: session))")
             }
             held[session] = lock
         }

@@ -157,10 +157,10 @@ extension StoreFile {
     /// Inserts an ended run that is imported from a backup.
     private func restore(_ saved: StoredRun) throws {
         // Backups omit the manual flag, so set it where the unique index would otherwise clash.
-        let runWithSameKey = try first(
+        let runWithSameKey = try integer(
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values
-        ) { $0.integer(0) }
+        )
         try open(modified(saved) { $0.lineage = runWithSameKey == nil ? .scheduled : .manual })
         try update(saved)
     }

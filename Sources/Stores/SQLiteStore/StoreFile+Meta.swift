@@ -80,7 +80,8 @@ extension StoreFile {
     /// pages.
     private func pruneRequests(at now: Instant) throws(StoreError) {
         let retention = settings.requestRetention
-        let due = now - (retention + retention / 16)
+        let slack = retention / 16
+        let due = now - (retention + slack)
         // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }
         oldestRequest = try first("SELECT at FROM request ORDER BY number LIMIT 1") {

@@ -89,16 +89,17 @@ extension StoreFile {
         } catch {
             throw openError(path, error)
         }
-        let isStore = pragmas[1] == StoreSchema.applicationID
-        if isStore, pragmas[2] > StoreSchema.version {
+        let (schemaChanges, application, version) = (pragmas[0], pragmas[1], pragmas[2])
+        let isStore = application == StoreSchema.applicationID
+        if isStore, version > StoreSchema.version {
             throw .incompatible(
                 """
-                the store \(path) has schema \(pragmas[2]); this release supports \
+                the store \(path) has schema \(version); this release supports \
                 \(StoreSchema.version). Run the newer release
                 """
             )
         }
-        guard isStore || pragmas[0] == 0 && pragmas[1] == 0 else {
+        guard isStore || schemaChanges == 0 && application == 0 else {
             throw .incompatible(
                 "\(path) is a database, but not a Rota store. Use another file"
             )

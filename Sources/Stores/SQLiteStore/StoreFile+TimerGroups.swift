@@ -14,15 +14,8 @@ extension StoreFile {
     ) throws {
         let source = "group_turn INDEXED BY group_turn_place WHERE job=?"
         let turns = try rows(
-            """
-            SELECT name, at FROM \(source) AND at BETWEEN ? AND ? AND (at<=? OR \(Self.isInBuckets))
-            ORDER BY at, mark LIMIT ?
-            """,
-            [
-                .text(job.text), .instant(claim.earliest), .instant(now),
-                .instant(now - claim.takeoverDelay), .integer(Int64(claim.buckets.rawValue)),
-                .integer(max(0, claim.limit)),
-            ]
+            "SELECT name, at FROM \(source) AND \(Self.firstClaimable)",
+            [.text(job.text)] + claim.values(at: now)
         ) { (TimerID(TimerKey($0.text(0)), of: job), $0.instant(1)) }
         let count = "SELECT count(*) FROM group_entry WHERE job=? AND name=? AND rank=?"
         let depth = claim.depth(amongGroups: turns.count)
@@ -31,12 +24,9 @@ extension StoreFile {
             let running: [SQLValue] = [
                 .text(job.text), .text(group.key.text), .integer(GroupEntry.runningRank),
             ]
-            front.running = try rows(count, running) { Int($0.integer(0)) }.reduce(0, +)
-            front.waiting = try entries(
-                of: group,
-                from: GroupEntry.runningRank + 1,
-                limit: depth + 1
-            )
+            front.running = Int(try integer(count, running) ?? 0)
+            let firstWaitingRank = GroupEntry.runningRank + 1
+            front.waiting = try entries(of: group, from: firstWaitingRank, limit: depth + 1)
             (model.groupTurns[group], model.timerFacts.fronts[group]) = (time, front)
         }
         model.timerFacts.ahead[job]? += try upcoming(in: source, [.text(job.text)], claim, at: now)

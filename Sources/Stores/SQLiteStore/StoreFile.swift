@@ -166,7 +166,7 @@ final class StoreFile {
         let size = Int64(connection.logPageCount) * Self.pageBytes
         guard size > checkpointAt else { return }
         // Once the log is far larger than usual, disk space matters more than speed.
-        let mode = size > settings.checkpointBytes * 16 ? "TRUNCATE" : "PASSIVE"
+        let mode = size > settings.checkpointBytes * Self.truncationFactor ? "TRUNCATE" : "PASSIVE"
         bestEffort { try connection.run("PRAGMA busy_timeout=0") }
         let isDone = ifSuccessful {
             try connection.query("PRAGMA wal_checkpoint(\(mode))") {
@@ -179,6 +179,7 @@ final class StoreFile {
     }
 
     private static let pageBytes: Int64 = 4_096
+    private static let truncationFactor: Int64 = 16
 
     /// SQLite's busy timeout, for tools that take SQLite's own lock without our write lock.
     static let busyMilliseconds = 1_000

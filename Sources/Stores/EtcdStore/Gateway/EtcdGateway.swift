@@ -29,6 +29,9 @@ final class EtcdGateway: Sendable {
         case writes
     }
 
+    /// How long a refused sign-in is not sent again.
+    private static let refusalLifetime = Duration.seconds(3)
+
     let settings: EtcdSettings
     let client: HTTPClient
     private let callTimeout: Duration
@@ -272,7 +275,7 @@ final class EtcdGateway: Sendable {
         guard response.status == 200 else {
             let error = GatewayError(status: response.status, body: response.body, from: endpoint)
             if case .refused = error {
-                state.withLock { $0.refusal = (writer.bytes, error, .now + .seconds(3)) }
+                state.withLock { $0.refusal = (writer.bytes, error, .now + Self.refusalLifetime) }
             }
             throw error.asReadError
         }

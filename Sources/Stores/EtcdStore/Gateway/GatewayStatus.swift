@@ -8,6 +8,9 @@ struct GatewayStatus: Equatable, Sendable {
     var sizeInUse: Int64 = 0
     /// The quota, which etcd reports from version 3.6 on; 0 if it is not reported.
     var quota: Int64 = 0
+
+    /// The reported quota, or else the `configured` one.
+    func quota(or configured: Int64) -> Int64 { quota > 0 ? quota : configured }
 }
 
 extension EtcdGateway {

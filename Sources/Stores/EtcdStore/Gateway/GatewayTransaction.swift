@@ -1,5 +1,7 @@
 // The conditions and operations of an etcd transaction, as plain values.
 
+internal import Vocabulary
+
 /// A key of etcd's flat space; keys sort by their bytes.
 struct EtcdKey: Hashable, Comparable, Sendable {
     let bytes: [UInt8]
@@ -135,19 +137,14 @@ extension EtcdTransaction {
             branch -= 1
         }
         while groups.count > branch {
-            groups = groups.chunks(of: branch).map { .nested(EtcdTransaction(success: Array($0))) }
+            groups = groups.slices(ofAtMost: branch).map {
+                .nested(EtcdTransaction(success: Array($0)))
+            }
         }
         return groups
     }
 
     private static func depth(of count: Int, branching branch: Int) -> Int {
         count <= branch ? 1 : 1 + depth(of: (count + branch - 1) / branch, branching: branch)
-    }
-}
-
-extension Array {
-    /// Splits the array into consecutive slices of at most `size` elements.
-    func chunks(of size: Int) -> [ArraySlice<Element>] {
-        stride(from: 0, to: count, by: size).map { self[$0..<Swift.min($0 + size, count)] }
     }
 }

@@ -10,6 +10,8 @@ package import Vocabulary
 extension EtcdLeaseStore {
     /// How many of a transaction's 128 operations are reserved for one job's nested writes.
     private static let jobWidth = 16
+    /// How many are reserved for the conditions and writes that all jobs of a claim share.
+    private static let sharedWidth = 8
 
     package func claim(
         _ session: SessionID,
@@ -152,7 +154,7 @@ extension EtcdLeaseStore {
         if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions
         if !slice.isInFlow,
-            calendars.all.count + slice.storedJobs.count + Self.jobWidth + 8
+            calendars.all.count + slice.storedJobs.count + Self.jobWidth + Self.sharedWidth
                 <= EtcdTransaction.width
         {
             // Jobs usually share a calendar, so check it once; an edit then retries all of them.

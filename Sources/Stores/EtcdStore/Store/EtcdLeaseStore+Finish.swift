@@ -17,7 +17,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [FinishOutcome] {
         try await ready()
         var outcomes: [FinishOutcome] = []
-        for batch in completions.chunks(of: Self.completionsPerWrite) {
+        for batch in completions.slices(ofAtMost: Self.completionsPerWrite) {
             do throws(StoreError) {
                 outcomes += try await finish(session, batch: Array(batch))
             } catch {
@@ -250,16 +250,19 @@ extension EtcdLeaseStore {
                 let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.closeSession(session, at: gateway.clock)
                 }
+                let isLive = value.end == nil
+                let conditions: [KeyCondition] = isLive ? [.exists(keys.liveSession(session))] : []
+                let ending =
+                    isLive
+                    ? end(session, value, beat: entry.beat, at: gateway.clock, nonce: nonce) : []
                 let failed: Set<UID>?
                 do throws(StoreError) {
                     failed = try await write(
                         slice,
                         model,
                         .eachJob,
-                        if: value.end == nil ? [.exists(keys.liveSession(session))] : [],
-                        with: value.end == nil
-                            ? end(session, value, beat: entry.beat, at: gateway.clock, nonce: nonce)
-                            : [],
+                        if: conditions,
+                        with: ending,
                         in: &turn
                     )
                 } catch {

@@ -7,7 +7,7 @@ extension EtcdLeaseStore {
     /// Reads the store's identity, even after an outage; it goes through consensus, so it is never
     /// stale.
     package func identify() async throws(StoreError) -> StoreIdentity {
-        if ifSuccessful({ try reachability.check() }) == nil { resetCaches() }
+        if !reachability.isReachable { resetCaches() }
         let known = try await findIdentity()
         // Deleting a key that never exists makes this a write, which goes through consensus.
         let response = try await send(
@@ -101,17 +101,15 @@ extension EtcdLeaseStore {
         var jobs: [UID] = []
         try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) { entries in
             for entry in entries where entry.key.bytes.last == StoreKeys.cursorSuffix {
-                jobs.append(try job(of: entry.key))
+                try decoding("the key \(entry.key)") {
+                    jobs.append(try keys.jobAndRest(entry.key, under: keys.jobs).0)
+                }
             }
         }
         for uid in jobs { try await accept(uid, of: epoch, at: now) }
         try await beginEpoch(beyond: past)
         startIDs = PendingStartIDBlock()
         return try await identify()
-    }
-
-    private func job(of key: EtcdKey) throws(StoreError) -> UID {
-        try decoding("the key \(key)") { try keys.jobAndRest(key, under: keys.jobs).0 }
     }
 
     /// Ends every live session, and writes the key that keeps new ones from being opened.

@@ -64,7 +64,7 @@ extension EtcdLeaseStore {
     /// This is assumed if the size is unknown: some etcd releases report it only to root.
     private func hasSpaceForIndex() async -> Bool {
         guard let status = await ifAvailable({ try await gateway.status() }) else { return true }
-        return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 2
+        return status.sizeInUse < status.quota(or: settings.quotaBytes) / 2
     }
 
     /// Returns the idempotent writes that replace the index entries of `old` with those of `new`.

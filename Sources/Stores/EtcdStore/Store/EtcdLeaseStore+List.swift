@@ -12,6 +12,8 @@ extension EtcdLeaseStore {
     /// It may thus miss a new pending start, so it always raises the counter that signals pending
     /// starts.
     private static let comparedJobs = 90
+    /// The fewest operations that a commit's conditions must leave for its nested writes.
+    private static let smallestWidth = 16
 
     package func commit(
         _ edits: [ObjectEdit],
@@ -136,7 +138,7 @@ extension EtcdLeaseStore {
         }
         operations += slice.policyWrites(delta) + delta.ledgerOperations(keys)
         let width = EtcdTransaction.width - transaction.conditions.count
-        guard width >= 16 else {
+        guard width >= Self.smallestWidth else {
             throw .tooLarge(
                 """
                 with etcd, one change can rename, or delete and recreate, at most 100 jobs. \

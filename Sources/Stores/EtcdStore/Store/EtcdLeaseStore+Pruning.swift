@@ -12,8 +12,7 @@ extension EtcdLeaseStore {
         var count = try await pruneRuns(jobs, at: now)
         count += try await pruneSkips(before: now - retention.skips)
         count += try await pruneSessions(at: now)
-        let oldest = now - retention.tombstones
-        count += try await pruneTombstones(jobs, before: oldest)
+        count += try await pruneTombstones(jobs, before: now - retention.tombstones)
         count += try await pruneBatches(keeping: retention.batches)
         try await pruneRequests()
         try await deleteReservations()
@@ -47,7 +46,7 @@ extension EtcdLeaseStore {
 
     /// Sends the deletions in transactions of up to 100 operations.
     private func remove(_ operations: [KeyOperation]) async throws(StoreError) {
-        for batch in operations.chunks(of: 100) {
+        for batch in operations.slices(ofAtMost: 100) {
             _ = try await send(EtcdTransaction(success: Array(batch)))
         }
     }

@@ -36,7 +36,7 @@ extension EtcdLeaseStore {
     /// The database file never shrinks, and a warning is raised at half the quota.
     static func keepsUnreadEvents(at status: GatewayStatus?, quota: Int64) -> Bool {
         guard let status else { return true }
-        return status.sizeInUse < (status.quota > 0 ? status.quota : quota) / 4
+        return status.sizeInUse < status.quota(or: quota) / 4
     }
 
     private func readerPositions() async throws(StoreError) -> [EventPosition] {

@@ -27,7 +27,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         var found: [RunRecord] = []
         var isFirstPage = true
-        let (size, lowest) = (min(settings.pageSize, max(50, limit)), filter.lowestID ?? "")
+        let (size, lowest) = (pageSize(forFinding: limit), filter.lowestID ?? "")
         let start = filter.before.map { keys.run($0).successor }
         try await pages(under: keys.runs, from: start, size: size) { entries in
             let runs = try entries.map(runRecord)
@@ -71,7 +71,7 @@ extension EtcdLeaseStore {
             under: keys.closed(of: job),
             from: filter.before.map { keys.closed($0, of: job) },
             at: revision,
-            size: max(50, min(limit, settings.pageSize))
+            size: max(Self.smallestPage, min(limit, settings.pageSize))
         ) { entries in
             var ids: [RunID] = []
             for entry in entries {
@@ -180,6 +180,12 @@ extension EtcdLeaseStore {
 
     /// How many of a job's closed runs a search scans before it tries an index or stops early.
     static let shortHistory = 150
+    /// The fewest entries that a search reads at a time, since its filter may reject most.
+    private static let smallestPage = 50
+
+    func pageSize(forFinding limit: Int) -> Int {
+        min(settings.pageSize, max(Self.smallestPage, limit))
+    }
 
     /// Whether runs scheduled at `time` or later can follow `page` in a job's index of closed runs.
     func mayHaveRuns(since time: Instant, after page: [KeyEntry]) throws(StoreError) -> Bool {
@@ -208,7 +214,7 @@ extension EtcdLeaseStore {
         }
         ids.sort(by: >)
         var found: [RunRecord] = []
-        for page in ids.chunks(of: settings.pageSize) {
+        for page in ids.slices(ofAtMost: settings.pageSize) {
             found += try await records(Array(page), filter, at: revision)
             if found.count >= limit { break }
         }
@@ -293,12 +299,10 @@ extension EtcdLeaseStore {
 extension RunFilter {
     /// Whether `run` matches the filter, ignoring its limit.
     func matches(_ run: RunRecord) -> Bool {
-        (tenant.map { $0 == run.name.tenant } ?? true)
-            && (job.map { $0 == run.key.job } ?? true)
-            && (node.map { $0 == run.node } ?? true)
-            && (session.map { $0 == run.session } ?? true)
-            && (from.map { $0 <= run.key.scheduledTime } ?? true)
-            && (through.map { $0 >= run.key.scheduledTime } ?? true)
+        let time = run.key.scheduledTime
+        return tenant.isNil(or: run.name.tenant) && job.isNil(or: run.key.job)
+            && node.isNil(or: run.node) && session.isNil(or: run.session)
+            && from.isNil(orAtMost: time) && through.isNil(orAtLeast: time)
             && (before.map { $0 > run.id } ?? true)
             && (states.isEmpty || states.contains(run.state))
     }

@@ -9,7 +9,7 @@ extension EtcdLeaseStore {
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
         try await ready()
-        for batch in past.chunks(of: Self.restoreBatchSize) {
+        for batch in past.slices(ofAtMost: Self.restoreBatchSize) {
             var rounds = 0
             while try await !write(past: Array(batch)) {
                 rounds += 1

@@ -86,7 +86,7 @@ extension EtcdLeaseStore {
             under: prefix,
             from: filter.before.map { keys.run($0, in: list) },
             at: changes.revision,
-            size: min(settings.pageSize, max(50, limit)),
+            size: pageSize(forFinding: limit),
             .keysOnly
         ) { entries in
             let ids = try entries.map { try runID($0, under: prefix) }
@@ -114,7 +114,7 @@ extension EtcdLeaseStore {
             under: filter.isByScheduledTime ? keys.scheduledRuns(of: job) : start,
             from: start,
             at: changes.revision,
-            size: min(settings.pageSize, max(50, limit)),
+            size: pageSize(forFinding: limit),
             .keysOnly
         ) { entries in
             let ids = try entries.map { try runID($0, under: start) }

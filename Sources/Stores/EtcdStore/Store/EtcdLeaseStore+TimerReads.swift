@@ -83,13 +83,8 @@ extension EtcdLeaseStore {
             let name = cursor?.isDeleted == false ? cursor?.name : nil
             for state in TimerState.allCases {
                 let response = responses.next() ?? RangeResponse()
-                summary.add(
-                    Int(response.count),
-                    state,
-                    since: try queueEntries(response, of: job).first?.at,
-                    of: job,
-                    named: name
-                )
+                let oldest = try queueEntries(response, of: job).first?.at
+                summary.add(Int(response.count), state, since: oldest, of: job, named: name)
             }
             let grouped = responses.next() ?? RangeResponse()
             summary.add(Int(grouped.count), .waiting, since: nil, of: job, named: name)

@@ -126,16 +126,15 @@ extension EtcdLeaseStore {
         }
         let tenants = try await tenants(of: Array(bytes.keys))
         return LargeTimerSpace(
-            quota: Int(status.quota > 0 ? status.quota : settings.quotaBytes),
+            quota: Int(status.quota(or: settings.quotaBytes)),
             used: Int(status.sizeInUse),
             large: Dictionary(bytes.map { (tenants[$0], $1) }, uniquingKeysWith: +)
         )
     }
 
     private func tenants(of jobs: [UID]) async throws(StoreError) -> [UID: String] {
-        let responses = try await read(jobs.map { .all(under: keys.job($0)) }).responses
         var slice = slice()
-        try add(jobs, responses, in: &slice)
+        try await load(jobs: jobs, into: &slice)
         return jobs.reduce(into: [:]) { $0[$1] = slice.model.jobs[$1]?.cursor.name.tenant }
     }
 

@@ -11,6 +11,10 @@ extension EtcdLeaseStore {
     /// The same for timers in groups, each of which needs up to three conditions.
     static let groupedTimersPerWrite = 16
 
+    private static func timersPerWrite(for claim: TimerClaim?) -> Int {
+        claim?.groupLimit == nil ? timersPerWrite : groupedTimersPerWrite
+    }
+
     /// The maximum number of timers, since etcd keeps everything in memory (2 GiB by default) and
     /// counts by scanning.
     package nonisolated var timerLimit: Int? { 100_000 }
@@ -38,8 +42,7 @@ extension EtcdLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
-        var limit =
-            order.claim?.groupLimit == nil ? Self.timersPerWrite : Self.groupedTimersPerWrite
+        var limit = Self.timersPerWrite(for: order.claim)
         return try await withTurn("updating timers") { turn throws(StoreError) in
             while true {
                 let now = gateway.clock
@@ -95,15 +98,9 @@ extension EtcdLeaseStore {
             }
         }
         if let claim = order.claim {
-            ranges += [
-                .one(keys.liveSession(claim.session)),
-                quotaRange,
-                range(
-                    of: keys.timerQueue(of: order.job, TimerState.waiting.code),
-                    for: claim,
-                    at: now
-                ),
-            ]
+            let queue = keys.timerQueue(of: order.job, TimerState.waiting.code)
+            ranges += [.one(keys.liveSession(claim.session)), quotaRange]
+            ranges.append(range(of: queue, for: claim, at: now))
         }
         let reading = try await read(ranges, unlessLarge: order.isDivisible ? ids : [])
         var responses = reading.responses
@@ -118,23 +115,15 @@ extension EtcdLeaseStore {
                 try slice.add(session: claim.session, responses[3].entries.first)
             }
             try await loadQuotas(responses[4], at: reading.revision, into: &slice)
-            ids = try select(
-                from: responses[5],
-                for: claim,
-                of: order.job,
-                limit: limit,
-                at: now,
-                &slice
-            )
-            .map(\.id).sorted()
+            let head = responses[5]
+            ids = try select(from: head, for: claim, of: order.job, limit: limit, at: now, &slice)
+                .map(\.id).sorted()
             if claim.groupLimit != nil {
                 ids += try await loadTurns(for: claim, of: order.job, at: now, into: &slice)
             }
         } else if case .purge = order.action {
-            ids = try Array(merged(responses[3...], of: order.job).prefix(limit)).fitting(
-                order.readBytes,
-                size: \.bytes
-            ).map(\.id)
+            let oldest = try merged(responses[3...], of: order.job).prefix(limit)
+            ids = Array(oldest).fitting(order.readBytes, size: \.bytes).map(\.id)
         }
         responses =
             order.ids.isEmpty
@@ -161,8 +150,7 @@ extension EtcdLeaseStore {
         let page = try queueEntries(head, of: job)
         let due = page.filter { claim.claimableTime(at: $0.position) <= now }
         let own = due.filter { claim.buckets.has($0.id.keyHash) }
-        let hasLost =
-            limit < (claim.groupLimit == nil ? Self.timersPerWrite : Self.groupedTimersPerWrite)
+        let hasLost = limit < Self.timersPerWrite(for: claim)
         let preferred = hasLost && !own.isEmpty ? own : due
         let selected = preferred.fitting(TimerClaim.byteLimit, size: \.bytes)
             .prefix(max(0, min(limit, claim.limit)))

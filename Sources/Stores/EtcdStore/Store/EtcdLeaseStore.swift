@@ -72,7 +72,7 @@ package actor EtcdLeaseStore: LeaseStore {
     func read(_ ranges: [KeyRange], at revision: Int64 = 0) async throws(StoreError) -> ReadResult {
         var responses: [RangeResponse] = []
         var revision = revision
-        for chunk in ranges.chunks(of: Self.rangesPerRead) {
+        for chunk in ranges.slices(ofAtMost: Self.rangesPerRead) {
             try ReadRequest.check()
             let steps = chunk.map { range in
                 KeyOperation.read(modified(range) { $0.revision = revision })
@@ -208,7 +208,8 @@ package actor EtcdLeaseStore: LeaseStore {
     /// Waits before retrying after a conflict, with randomized exponential backoff.
     func backOff(_ attempt: Int, _ what: String) async throws(StoreError) {
         try checkAttempts(attempt, what)
-        let bound = Int64(min(200, 2 << min(attempt, 7)))
+        let longestMilliseconds = 200
+        let bound = Int64(min(longestMilliseconds, 2 << min(attempt, 7)))
         await Task.pause(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
     }
 
@@ -245,6 +246,8 @@ package actor EtcdLeaseStore: LeaseStore {
 /// Blocks calls after an outage until the store's identity is reread, as it may have been replaced.
 final class StoreReachability: Sendable {
     private let outageReason = Mutex<String?>(nil)
+
+    var isReachable: Bool { outageReason.withLock { $0 == nil } }
 
     /// Throws if the store must be identified again before it is used.
     func check() throws(StoreError) {

@@ -84,7 +84,7 @@ extension EtcdTransaction {
         width: Int,
         _ keys: StoreKeys
     ) -> KeyOperation {
-        let steps: [KeyOperation] = conditions.chunks(of: assertionSize).map {
+        let steps: [KeyOperation] = conditions.slices(ofAtMost: assertionSize).map {
             .nested(Self(conditions: Array($0), failure: [.touch(keys.absent($0.startIndex))]))
         }
         return step(steps, width: width - assertionSize)

@@ -49,7 +49,7 @@ struct Housekeeping {
 
     /// Sets the quota warning if etcd is at least half full.
     mutating func measure(_ status: GatewayStatus, quota: Int64) {
-        let quota = status.quota > 0 ? status.quota : quota
+        let quota = status.quota(or: quota)
         let percent = quota > 0 ? status.size * 100 / quota : 0
         quotaWarning =
             percent < 50

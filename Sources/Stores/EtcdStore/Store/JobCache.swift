@@ -28,6 +28,7 @@ struct JobCache {
 
     /// The maximum number of cached jobs, and of cached runs.
     private static let limit = 50_000
+    private static let calendarLimit = 1_000
 
     private var jobs: [UID: CachedJob] = [:]
     private var runs: [RunID: CachedRun] = [:]
@@ -101,7 +102,7 @@ struct JobCache {
     }
 
     mutating func remember(_ calendar: ObjectRecord, at key: EtcdKey, revision: Int64) {
-        if calendars.count >= 1_000 { calendars = [:] }
+        if calendars.count >= Self.calendarLimit { calendars = [:] }
         var record = calendar
         record.body = []
         calendars[key] = Calendar(record: record, revision: revision)

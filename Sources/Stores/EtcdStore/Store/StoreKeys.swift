@@ -89,7 +89,6 @@ struct StoreKeys: Sendable {
     }
 
     /// Pending starts in order of when they are due.
-    var due: EtcdKey { key("t/") }
     func due(_ pendingStart: PendingStartID, at time: Instant) -> EtcdKey {
         key("t/", hex(time.unixMilliseconds), "/", hex(pendingStart.rawValue))
     }
@@ -223,9 +222,9 @@ struct StoreKeys: Sendable {
         let rest = key.bytes.dropFirst(entries(of: group).bytes.count)
         return GroupEntry(
             group: group,
-            rank: try lastNumber(EtcdKey(Array(rest.prefix(16)))),
-            sequence: try lastNumber(EtcdKey(Array(rest.dropFirst(17).prefix(16)))),
-            key: TimerKey(String(decoding: rest.dropFirst(34), as: UTF8.self)),
+            rank: try firstNumber(rest),
+            sequence: try firstNumber(rest.dropFirst(Self.digits + 1)),
+            key: timerKey(afterTwoNumbers: rest),
             at: at
         )
     }
@@ -242,9 +241,16 @@ struct StoreKeys: Sendable {
         of uid: UID
     ) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
         let rest = key.bytes.dropFirst(timerQueue(of: uid, 0).bytes.count)
-        let time = try lastNumber(EtcdKey(Array(rest.prefix(16))))
-        let name = TimerKey(String(decoding: rest.dropFirst(34), as: UTF8.self))
-        return (TimerID(name, of: uid), Instant(unixMilliseconds: time))
+        let time = Instant(unixMilliseconds: try firstNumber(rest))
+        return (TimerID(timerKey(afterTwoNumbers: rest), of: uid), time)
+    }
+
+    private func firstNumber(_ bytes: ArraySlice<UInt8>) throws(UnreadableValue) -> Int64 {
+        try lastNumber(EtcdKey(Array(bytes.prefix(Self.digits))))
+    }
+
+    private func timerKey(afterTwoNumbers bytes: ArraySlice<UInt8>) -> TimerKey {
+        TimerKey(String(decoding: bytes.dropFirst(2 * (Self.digits + 1)), as: UTF8.self))
     }
 
     // MARK: Events
@@ -310,6 +316,8 @@ struct StoreKeys: Sendable {
     // MARK: Writing keys
 
     private static let sign: UInt64 = 1 << 63
+    /// The length of a number in a key.
+    private static let digits = 16
 
     private func key(_ parts: String...) -> EtcdKey {
         var bytes = prefix
@@ -324,7 +332,7 @@ struct StoreKeys: Sendable {
 
     private func hex(_ number: UInt64) -> String {
         let digits = String(number, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
+        return String(repeating: "0", count: Self.digits - digits.count) + digits
     }
 
     /// Encodes `id` to sort in reverse order; the terminator puts it after any id that it prefixes.

@@ -116,10 +116,7 @@ extension EtcdLeaseStore {
     /// Deletes the call's reservation; a leftover one delays others once, by
     /// ``EtcdSettings/reservationTimeout``.
     private func release(_ turn: Turn) async {
-        guard let reservation = turn.reservation, ifSuccessful({ try reachability.check() }) != nil
-        else {
-            return
-        }
+        guard let reservation = turn.reservation, reachability.isReachable else { return }
         await bestEffort {
             try await gateway.transact(EtcdTransaction(success: [.delete(reservation)]))
         }

@@ -34,9 +34,7 @@ enum RequestOutcomeValue: Equatable, StoreEncodable {
             writer.bytes += packed
         }
     }
-}
 
-extension RequestOutcomeValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = ByteReader(bytes)
         switch try reader.unsigned() {
