@@ -1,5 +1,3 @@
-// Finds the members for whose sake the store refuses a batch.
-
 /// Halves a refused batch until each member has its own answer or its own error.
 ///
 /// The caller sends ``next`` and passes the result to ``record(_:)``, until there is no next part.

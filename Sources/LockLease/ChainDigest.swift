@@ -1,9 +1,7 @@
-// The digest that chains each commit to the previous one, in the store and in every replica.
-
 internal import Sealing
 package import Vocabulary
 
-/// Computes and checks the digests of the job list's history.
+/// Computes and checks the digests that chain each commit of the job list to the previous one.
 package enum ChainDigest {
     /// The digest of the history up to and including the commit `revision`.
     ///

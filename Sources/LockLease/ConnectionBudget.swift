@@ -1,6 +1,4 @@
-// How many connections a store's server allows, and how many the members use.
-
-/// The connections that a server has for a cluster.
+/// How many connections a store's server has for a cluster, and how many each member uses.
 package enum ConnectionBudget: Equatable, Sendable {
     /// A pooler multiplexes the server's connections, and does not forward notifications.
     case pooled

@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// A time stored beside ``LeaseStore/holdFile(of:)``, until which the node's runs may be live.
 ///
-/// Workers (separate application processes) continue a dead node's runs until their leases end.
+/// Workers continue a dead node's runs until their leases end.
 package struct HoldDeadline {
     package let path: String
 

@@ -1,4 +1,4 @@
-// For a job split into shards (parallel runs), finds the run that explains their combined outcome.
+// For a job split into shards, finds the run that explains their combined outcome.
 
 package import Vocabulary
 

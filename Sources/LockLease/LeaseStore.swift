@@ -1,13 +1,9 @@
-// The contract of the shared store: what every back end does, and in which order.
-
 package import Vocabulary
 internal import Platform
 
 /// The shared, linearizable store of objects, sessions, cursors, claims, pending starts and kills.
 ///
-/// A session is a node's lease, and its beat counts renewals. A job's cursor is the time up to
-/// which its schedule has been handled. A claim wins a run for one node, and the ledger is a
-/// general key-value table.
+/// A session's beat counts its renewals.
 ///
 /// Every call is atomic, and may be retried with the same ``RequestID`` if its outcome is unknown.
 /// No decision depends on a caller's wall clock. Every back end follows these rules, which the

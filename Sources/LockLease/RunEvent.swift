@@ -29,7 +29,7 @@ package enum RunEvent: Equatable, Sendable {
 
 /// A position in the event feed, just after one commit of one epoch.
 ///
-/// A new epoch begins when the store is restored. Commit numbers increase but have gaps.
+/// Commit numbers increase but have gaps.
 package struct EventPosition: Comparable, Hashable, Sendable {
     package let epoch: UInt32
     package let commit: Int64

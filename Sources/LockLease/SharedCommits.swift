@@ -1,8 +1,6 @@
-// Lets concurrent callers share commits.
-
 internal import Synchronization
 
-/// Gathers requests behind the commits in flight, with a ``CommitQueue`` for each `Key`.
+/// Lets concurrent callers share commits, with a ``CommitQueue`` for each `Key`.
 package final class SharedCommits<Key: Hashable & Sendable, Request: Sendable, Answer: Sendable>:
     Sendable
 {

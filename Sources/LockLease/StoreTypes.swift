@@ -182,7 +182,7 @@ package struct ClaimPolicy: Equatable, Sendable {
         keep = job.spec.keep
         flow = JobFlow(job)
         // A rejected approval is not retried, but one whose node was lost can safely wait again.
-        // Pings (reports from external jobs) are queued, so that each is recorded once, in order.
+        // Pings are queued, so that each is recorded once, in order.
         if case .ping = job.spec.task {
             (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), Self.alwaysRepeated)
         }
@@ -193,8 +193,6 @@ package struct ClaimPolicy: Equatable, Sendable {
 }
 
 /// A node's request for the sole right to run some scheduled times of a job, or one pending start.
-///
-/// The job's cursor is the time up to which all its scheduled times have been run or skipped.
 package struct ClaimItem: Equatable, Sendable {
     package enum Subject: Equatable, Sendable {
         /// Moves the cursor `from → to`; `runs` and `skips` cover every scheduled time in between.

@@ -1,5 +1,3 @@
-// Parsing of the `store:` setting.
-
 internal import Vocabulary
 
 /// A parsed `store:` setting.

@@ -1,9 +1,6 @@
-// Encodes a backup's contents as text: objects (job and other definitions), runs, skipped times,
-// timers (one-off starts), and entries of the ledger, the store's key-value table.
-
 package import Vocabulary
 
-/// Encodes records as Base64 of the stores' binary format, which every later release can read.
+/// Encodes a backup's records as Base64 of the stores' format, which every later release can read.
 package enum BackupCodec {
     /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {

@@ -1,10 +1,6 @@
-// Identifies a backup, and determines where a restored cluster's numbering resumes.
-
 package import Vocabulary
 
-/// A backup's identity, and the point in its cluster's history at which it was taken.
-///
-/// An epoch is a numbered period of a store's history; each restore begins a new one.
+/// A backup's identity and its place in history, which sets where a restore's numbering resumes.
 package struct BackupIdentity: Equatable, Sendable {
     /// The number of epochs left free in case the original cluster keeps running.
     private static let spareEpochs: UInt32 = 9

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// An idempotent command for a job's runs and its chain, the jobs that run after it.
+/// An idempotent command for a job's runs and its chain.
 package enum FlowOrder: Equatable, Sendable {
     /// Reruns the unsuccessful work of a scheduled time from the given job on, and what follows it.
     case retry(UID, Instant, by: String)
@@ -111,7 +111,6 @@ package struct FlowOutcome: Equatable, Sendable {
     package var attempt: Int?
     /// For a rerun of only some shards, their number, if known.
     package var shards: Int?
-    /// The number of starts that were cancelled.
     package var cancelledCount = 0
     package var refusal: Refusal?
     package var caveats: [Caveat] = []

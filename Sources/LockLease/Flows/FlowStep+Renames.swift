@@ -1,5 +1,4 @@
 // Rewrites a downstream job's steps when an upstream job that they name is renamed.
-// A step is the stored state of one scheduled time of a job.
 
 package import Vocabulary
 

@@ -1,8 +1,6 @@
-// Passes parameters and results between steps; a step is the state of one scheduled time of a job.
+// Passes parameters and results between steps.
 //
-// Parameters are given when a job starts. Results are named values that its runs report, and that
-// downstream jobs receive as inputs. Shards are parallel runs of one step. A chain is a job and the
-// downstream jobs that run after it for the same scheduled time.
+// Parameters are given when a job starts. Downstream jobs receive results as inputs.
 
 internal import Vocabulary
 

@@ -1,7 +1,4 @@
-// The state of one scheduled time of a job, across all its attempts and shards.
-//
-// A chain is a job and the downstream jobs that run after it for the same scheduled time. Steps are
-// kept in the ledger, the store's key-value records.
+// The state of one scheduled time of a job, across all its attempts and shards, in the ledger.
 
 package import Vocabulary
 
@@ -105,7 +102,6 @@ package struct StepShards: Equatable, Sendable {
     var issued = 0
     /// The shards that are waiting to start or running.
     var live: [Int] = []
-    /// The shards waiting to be rerun.
     var toRerun: [Int] = []
     /// The attempt number with which shards start, raised each time the step is rerun.
     var firstAttempt = 1

@@ -23,7 +23,6 @@ package struct JobFlow: Equatable, Sendable {
     var shards: Sharding?
     /// How long a shard waits for its node.
     var startDeadline = Duration.zero
-    /// The name of the pool, a concurrency limit that several jobs share.
     var pool: String?
     var priority = 0
     var pausedUntil: Instant?
@@ -130,7 +129,6 @@ extension JobFlow: StoredValue {
 
 /// Information that only a node has, sent with its claim of a job that has a ``JobFlow``.
 package struct ClaimContext: Equatable, Sendable {
-    /// The job's tenant.
     package var tenant = ""
     /// The nodes that may run the job.
     package var nodes: [NodeName] = []

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Jobs and key-value (ledger) entries that were read or written for related decisions.
+/// Jobs and ledger entries that were read or written for related decisions.
 ///
 /// A call's result for one group stays valid regardless of concurrent changes to the others.
 package struct JobGroup: Equatable {

@@ -1,8 +1,6 @@
-// A pool's rate limit, as a token bucket of starts.
-
 internal import Vocabulary
 
-/// How many starts a ``StartRate`` allows at one moment.
+/// How many starts a pool's ``StartRate`` allows at one moment, as a token bucket.
 ///
 /// The bucket holds a twentieth of the rate and refills with the remainder, so starts are spread
 /// evenly and no sliding period exceeds the rate.

@@ -1,4 +1,4 @@
-// Why a step, which is one scheduled time of a job, ended without a run.
+// Why a step ended without a run.
 
 package import Vocabulary
 

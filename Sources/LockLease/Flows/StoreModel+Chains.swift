@@ -1,5 +1,5 @@
-// Propagates a job's outcome to its downstream jobs within the same call. A step is the state of
-// one scheduled time of a job, and a follower is a job started only by its upstream jobs.
+// Propagates a job's outcome to its downstream jobs within the same call. A follower is a job
+// started only by its upstream jobs.
 
 package import Vocabulary
 

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A job's cooldown state, kept in the ledger (the store's key-value table).
+/// A job's cooldown state, kept in the ledger.
 package struct Cooldown: StoreEncodable {
     /// How far ``lastEnd`` may lie ahead, beyond the cooldown's length, and still be believed.
     private static let clockTolerance = Duration.seconds(60)

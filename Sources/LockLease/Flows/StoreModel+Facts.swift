@@ -1,6 +1,4 @@
 // Loads data on demand into a slice, the part of the store that one call holds in memory.
-//
-// A job's cursor is its scheduling state.
 
 package import Vocabulary
 
@@ -80,7 +78,7 @@ extension StoreModel {
         return liveJob(uid)
     }
 
-    /// Returns a value of the ledger (the key-value table), and requests it if it is not loaded.
+    /// Returns a value of the ledger, and requests it if it is not loaded.
     mutating func value(_ key: String) -> [UInt8]? { require(.ledger(key)) ? ledger[key] : nil }
 
     /// A job's pending starts, oldest first; its open runs are loaded with them.
@@ -91,12 +89,12 @@ extension StoreModel {
         )
     }
 
-    /// Returns the list of scheduled times for which the state (step) of `job` is stored.
+    /// Returns the list of scheduled times for which a step of `job` is stored.
     mutating func index(of job: UID) -> StepIndex? {
         value(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
     }
 
-    /// Returns the step (state of one scheduled time): stored, rebuilt from its runs, or blank.
+    /// Returns the step: stored, rebuilt from its runs, or blank.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
         let hasStep = require(.ledger(key))

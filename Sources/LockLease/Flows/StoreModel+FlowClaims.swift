@@ -1,5 +1,4 @@
-// Decides claims for jobs with a flow: dependencies, shards, a pool or the like. A step is the
-// state of one scheduled time of a job.
+// Decides claims for jobs with a flow: dependencies, shards, a pool or the like.
 
 internal import Vocabulary
 

@@ -1,5 +1,4 @@
-// Executes user commands, such as retry and kill, on a job and the jobs that run after it. A step
-// is the state of one scheduled time of a job.
+// Executes user commands, such as retry and kill, on a job and the jobs that run after it.
 
 package import Vocabulary
 

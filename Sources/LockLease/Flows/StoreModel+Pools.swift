@@ -5,7 +5,7 @@
 
 package import Vocabulary
 
-/// A pool's name as used in keys of the ledger, the store's key-value table.
+/// A pool's name as used in keys of the ledger.
 struct PoolName {
     let text: String
 
@@ -79,7 +79,7 @@ private struct PoolUsage: StoreEncodable {
     var freedAt = Instant.epoch
     /// When each job last let a reservation expire, by uid string.
     var lapsed: [String: Instant] = [:]
-    /// When timers (one-off starts) began leaving a slot free for each job, by uid string.
+    /// When timers began leaving a slot free for each job, by uid string.
     var offered: [String: Instant] = [:]
     /// The uids of the jobs that have used such a reservation since a timer last started.
     var served: Set<String> = []

@@ -1,6 +1,5 @@
-// Reruns a finished scheduled time, or marks it as done manually.
-// A step is the state of one scheduled time of a job; its precondition is the outcomes that it
-// requires of upstream jobs.
+// Reruns a finished scheduled time, or marks it as done manually. A step's precondition is the
+// outcomes that it requires of upstream jobs.
 
 internal import Vocabulary
 

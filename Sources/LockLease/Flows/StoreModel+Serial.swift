@@ -1,5 +1,4 @@
 // Serial chains, which run one scheduled time at a time.
-// A chain is a first job plus the jobs that run after it; a step is one job's state for one time.
 
 internal import Vocabulary
 

@@ -1,5 +1,4 @@
-// Splits a scheduled time into shards, each of which is claimed separately. A step is the state of
-// that scheduled time.
+// Splits a scheduled time into shards, each of which is claimed separately.
 
 internal import Vocabulary
 

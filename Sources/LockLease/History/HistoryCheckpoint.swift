@@ -1,8 +1,6 @@
-// Records how far a store has advanced, so that a rollback can be detected.
-
 package import Vocabulary
 
-/// The extent of a store's history at the time it was observed.
+/// The extent of a store's history at the time it was observed, by which a rollback is detected.
 package struct HistoryCheckpoint: Equatable, Sendable {
     package let storeID: String
     /// The job list's head revision.

@@ -1,10 +1,8 @@
-// Tracks the extent of the store's history across restarts, and detects rollbacks.
-
 package import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// The store history that one member has observed.
+/// The store history that one member has observed, kept across restarts.
 ///
 /// A restored backup, or a failover that lost recent writes, would let past runs start again. A
 /// member that has seen more than the store now holds refuses it until an operator accepts it.

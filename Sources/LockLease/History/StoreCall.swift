@@ -1,6 +1,4 @@
-// The names under which calls of the store are monitored.
-
-/// A method of ``LeaseStore`` that can fail.
+/// A method of ``LeaseStore`` that can fail, by the name under which it is monitored.
 ///
 /// The raw values are labels of a metric, so those of pending starts stay as they were released.
 package enum StoreCall: String, CaseIterable, Sendable {

@@ -1,4 +1,4 @@
-// The audit log: who did what, kept newest first in the ledger (the store's key-value table).
+// The audit log: who did what, kept newest first in the ledger.
 
 package import Vocabulary
 

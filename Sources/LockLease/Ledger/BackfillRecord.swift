@@ -1,17 +1,16 @@
-// Stored records of backfills, which run a job for past scheduled times.
+// Stored records of backfills.
 
 package import Vocabulary
 
 /// The starts that one backfill requested.
 ///
-/// A large backfill is submitted in batches, each stored as one key-value (ledger) entry.
+/// A large backfill is submitted in batches, each stored as one ledger entry.
 package struct BackfillRecord: Equatable, Sendable {
     package static let prefix = "local/backfill/"
     /// How long a backfill stays listed after it was requested.
     package static let retention = Duration.seconds(30 * 86_400)
 
     package let id: String
-    /// The job's name.
     package var name: ObjectKey
     package let job: UID
     package let author: String

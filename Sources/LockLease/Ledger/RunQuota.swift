@@ -1,5 +1,5 @@
 // A tenant's limits on concurrent runs and on starts per hour, checked when a node claims a run.
-// The limits and their usage are kept in the ledger, the store's key-value table.
+// The limits and their usage are kept in the ledger.
 
 package import Vocabulary
 

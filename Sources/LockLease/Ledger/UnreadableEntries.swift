@@ -1,4 +1,4 @@
-// Entries of the ledger (the store's key-value table) that cannot be decoded.
+// Entries of the ledger that cannot be decoded.
 
 internal import Synchronization
 

@@ -30,7 +30,7 @@ package struct MoveTicket: Equatable, Sendable {
 /// The store-wide state (job list position, counters and sessions) that a move writes first.
 package struct MoveHeader: Sendable {
     package let ticket: MoveTicket
-    /// The source's latest job list position, with its epoch (history generation) incremented.
+    /// The source's latest job list position, with its epoch incremented.
     package let head: Position
     package let counters: StoreCounters
     package let sessions: [StoreModel.Session]

@@ -11,7 +11,6 @@ package enum MovedKind: String, CaseIterable, Sendable {
 package enum MovedItem: Sendable {
     case object(ObjectRecord)
     case job(JobCursor)
-    /// An entry of the ledger, the store's key-value table.
     case record(key: String, value: [UInt8])
     case run(StoredRun)
     case start(StoredStart)

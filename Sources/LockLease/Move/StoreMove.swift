@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A consumer of run events that keeps its position in the ledger (the store's key-value table).
+/// A consumer of run events that keeps its position in the ledger.
 package struct LedgerFeedReader: Sendable {
     let key: String
     let position: @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?

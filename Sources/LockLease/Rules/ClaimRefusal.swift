@@ -1,5 +1,3 @@
-// Why the store's rules do not let a start begin.
-
 package import Vocabulary
 
 /// The rule that keeps a scheduled time, a pending start or a timer from starting now.

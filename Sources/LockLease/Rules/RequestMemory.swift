@@ -1,7 +1,6 @@
 // Encodes the outcome of a store request, so that a retry gets the same response and has no effect.
 //
-// A job's body is its encoded definition, and its cursor is the time up to which every scheduled
-// time was run or skipped.
+// A job's body is its encoded definition.
 
 package import Vocabulary
 

@@ -63,7 +63,6 @@ enum EndKind {
     case neverBegan
     /// It succeeded, had nothing to do, or was killed.
     case final
-    /// It failed or timed out.
     case failed
     /// Rota stopped it because its node could not reach the store, and saw it stop.
     case stoppedInOutage

@@ -1,5 +1,3 @@
-// Which closed runs of a job are kept.
-
 package import Vocabulary
 
 /// Decides which closed runs of one job to prune, when given them newest first.

@@ -29,7 +29,6 @@ package struct StoreDelta: Equatable {
     /// The ranges in which all skips that end there were removed.
     package let removedSkips: [Reopening.Removal]
     package let runs: Changes<RunID, StoredRun>
-    /// The pending starts.
     package let pendingStarts: Changes<PendingStartID, StoredStart>
     package let timers: Changes<TimerID, TimerRecord>
     package let groupTurns: Changes<TimerID, Instant>
@@ -37,7 +36,6 @@ package struct StoreDelta: Equatable {
     package let events: [RunEvent]
     /// Request outcomes to store, so that a retry gets the same response.
     package let requests: [Request]
-    /// The entries of the store's key-value table.
     package let ledger: Changes<String, [UInt8]>
     /// The position of the newest commit to the job list.
     package let head: Change<Position>

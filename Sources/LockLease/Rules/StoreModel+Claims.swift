@@ -1,7 +1,6 @@
-// Decides claims (a node's requests to start runs), pending starts and kills.
+// Decides claims, pending starts and kills.
 //
-// A session is a node's lease. A job's cursor is its scheduling state, in which `at` is the time up
-// to which its schedule has been handled. Its flow is its dependencies, shards, pool and the like.
+// A job's flow is its dependencies, shards, pool and the like.
 
 package import Vocabulary
 

@@ -7,8 +7,8 @@ extension StoreModel {
         StoreIdentity(id: storeID, schema: 1, head: head, writes: counters.writes, clock: now)
     }
 
-    /// Makes a restored store authoritative by starting a new epoch (history generation) after
-    /// `past`, ending all sessions and runs, and skipping times that may already have run.
+    /// Makes a restored store authoritative by starting a new epoch after `past`, ending all
+    /// sessions and runs, and skipping times that may already have run.
     package mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
         self.now = now
         epoch = max(epoch, head.revision.epoch, past) + 1

@@ -2,8 +2,6 @@
 //
 // The report counts as if it were on time, unless another attempt or a downstream job has acted
 // on the loss. The run then stays lost, and the report is only shown with it.
-//
-// A step is the stored state of one scheduled time of a job.
 
 internal import Vocabulary
 

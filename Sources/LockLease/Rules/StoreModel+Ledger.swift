@@ -1,4 +1,4 @@
-// The ledger (the store's general key-value table), and the run quotas stored in it.
+// The ledger, and the run quotas stored in it.
 
 package import Vocabulary
 

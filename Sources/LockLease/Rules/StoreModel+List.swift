@@ -1,4 +1,4 @@
-// Commits edits to the job list (all job and other definitions), and reads its change log.
+// Commits edits to the job list, and reads its change log.
 
 package import Vocabulary
 

@@ -1,6 +1,4 @@
-// Node sessions (leases that nodes keep renewing in the store), and how their runs end.
-//
-// A job's cursor is its scheduling state.
+// Node sessions, and how their runs end.
 
 package import Vocabulary
 

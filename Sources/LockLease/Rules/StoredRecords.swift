@@ -2,7 +2,6 @@
 
 package import Vocabulary
 
-/// A run record with the fields that are internal to the store.
 package struct StoredRun: Equatable, Sendable {
     package var record: RunRecord
     package var lineage: Lineage

@@ -1,7 +1,7 @@
-// Selection of the timers (one-off starts of a job) that a node gets when it asks for due ones.
+// Selection of the timers that a node gets when it asks for due ones.
 //
-// Timers may run in workers, the processes of a user's app. A build is a numbered version of that
-// app, and a timer prefers a worker that is at least as new as the build that set it.
+// A build is a numbered version of a user's app. A timer prefers a worker that is at least as new
+// as the build that set it.
 
 internal import Vocabulary
 

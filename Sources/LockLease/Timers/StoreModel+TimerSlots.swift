@@ -1,9 +1,8 @@
-// Counts the runs of timers (one-off starts of a job) against their tenant's quota and their job's
-// pool, which is a concurrency and rate limit that several jobs share.
+// Counts the runs of timers against their tenant's quota and their job's pool.
 
 package import Vocabulary
 
-/// The keys in the store's key-value table (ledger) that count open timer runs by pool and tenant.
+/// The ledger keys that count open timer runs by pool and tenant.
 ///
 /// Each run records the keys that count it, and the commit that ends it decrements them. So editing
 /// a job or a quota cannot leak a slot.

@@ -1,4 +1,4 @@
-// How the store applies requests (orders) to timers, which are one-off starts of a job.
+// How the store applies requests (orders) to timers.
 //
 // A delivery is a webhook request stored as a timer. One that its job refused is kept as a failed
 // timer, so that it can be evaluated again.

@@ -1,7 +1,7 @@
-// Requests that change one job's timers (one-off starts, each with a key), and their results.
+// Requests that change one job's timers, and their results.
 //
 // A delivery is a webhook request stored as a timer. A build is a numbered version of the user's
-// app, whose processes (workers) can run timers.
+// app.
 
 package import Vocabulary
 

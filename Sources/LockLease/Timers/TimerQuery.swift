@@ -1,5 +1,4 @@
-// Reads, counts and prunes timers, the one-off starts of a job. A session is a node's lease; a run
-// whose session has ended is lost.
+// Reads, counts and prunes timers. A run whose session has ended is lost.
 
 package import Vocabulary
 

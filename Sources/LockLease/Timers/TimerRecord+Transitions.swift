@@ -1,4 +1,4 @@
-// The state transitions of a timer, a one-off start of a job.
+// The state transitions of a timer.
 //
 // A round is one due time with all its attempts. `plan` is the current round's time and data, and
 // `next` is a replacement that waits for the run to end. A delivery is a webhook request stored as

@@ -1,6 +1,6 @@
 // An index of the timers that are being retried, ordered by when they were first due.
 //
-// It is in the key-value table (ledger), as a new timer column would break writes by release 0.3.0.
+// It is in the ledger, as a new timer column would break writes by release 0.3.0.
 
 package import Vocabulary
 

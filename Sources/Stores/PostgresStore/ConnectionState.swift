@@ -1,5 +1,3 @@
-// The connections that a store's threads share, and whether they may be used.
-
 internal import LockLease
 internal import Postgres
 internal import Synchronization

@@ -364,7 +364,7 @@ struct DeltaWriter {
         UPDATE session SET live=false, ended_at=$2 WHERE id=$1 AND live
         """
 
-    /// Opens and ends sessions (nodes' leases), and counts the write in the caller's `tally` row.
+    /// Opens and ends sessions, and counts the write in the caller's `tally` row.
     private mutating func putSessions() {
         var beats: Int64 = 0
         for entry in delta.sessions.put {

@@ -1,10 +1,8 @@
-// The tables of closed runs and skips, and their migration from daily partitions.
-
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Merges the daily partitions of releases up to 0.3.0 into one table, without downtime.
+/// Merges the daily partitions of runs and skips from releases up to 0.3.0, without downtime.
 ///
 /// The partitioned table is replaced by an empty plain one, which gets the indexes and all new
 /// rows. The partitions inherit from it, so every statement of every release still sees their rows.

@@ -32,7 +32,6 @@ struct RowReader {
     mutating func job() -> JobCursor { columns.job(row) }
     mutating func pending() -> StoredStart { columns.pending(row) }
     mutating func run() -> StoredRun { columns.run(row) }
-    /// Decodes a range of skipped scheduled times.
     mutating func skip() -> SkipRange { columns.skip(row) }
     mutating func session() -> SessionView { columns.session(row) }
     mutating func timer() -> TimerRecord? { columns.timer(row) }

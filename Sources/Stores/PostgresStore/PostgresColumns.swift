@@ -1,6 +1,4 @@
 // Encoding store values as arrays of rows, so that one statement writes any number of rows.
-//
-// A ``JobCursor`` is a job's scheduling state, and a ``StoredStart`` is a start that waits.
 
 internal import LockLease
 internal import Postgres

@@ -1,4 +1,4 @@
-// Backfills in PostgreSQL: runs requested for past scheduled times that never ran.
+// Backfills in PostgreSQL.
 
 package import LockLease
 internal import Postgres

@@ -1,7 +1,7 @@
-// Claims, by which a node wins runs: locking and loading the rows (the slice) that decide them.
+// Claims: locking and loading the rows (the slice) that decide them.
 //
-// A session is the node's lease. Jobs with a flow (a chain, shards or a pool) need their tenant's
-// lock, so they are claimed on a separate thread.
+// Jobs with a flow (a chain, shards or a pool) need their tenant's lock, so they are claimed on a
+// separate thread.
 
 package import LockLease
 internal import Postgres
@@ -227,7 +227,6 @@ extension PostgresLeaseStore {
         return digests
     }
 
-    /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
         let rows = try client.read(
             "SELECT uid, at FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL",

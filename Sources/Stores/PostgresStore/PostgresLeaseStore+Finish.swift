@@ -1,8 +1,7 @@
 // Closes runs when they finish, when their session closes, or when a dead node is taken over.
 //
-// A session is a node's lease, and a slice is the in-memory copy of the rows that a call has read.
-// Results of jobs with a flow (a chain, shards or a pool) need their tenant's lock, so they are
-// recorded on a separate thread.
+// A slice is the in-memory copy of the rows that a call has read. Results of jobs with a flow (a
+// chain, shards or a pool) need their tenant's lock, so they are recorded on a separate thread.
 
 package import LockLease
 internal import Postgres

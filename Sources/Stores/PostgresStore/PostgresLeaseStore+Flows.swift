@@ -25,7 +25,6 @@ extension PostgresLeaseStore {
         ]
     }
 
-    /// Applies a user's command to a flow, in one transaction.
     package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

@@ -38,7 +38,6 @@ extension PostgresLeaseStore {
         return identity
     }
 
-    /// Accepts the restored data by starting an epoch (a period of history) numbered above `past`.
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         try client.transaction(within: settings.sweepTimeout) {
             // Lock the tables too, to block calls that do not take the job list lock.

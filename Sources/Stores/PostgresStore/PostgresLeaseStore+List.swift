@@ -1,5 +1,5 @@
-// The job list (all job and other definitions) in PostgreSQL: commits, change log and snapshots. A
-// batch is one commit in that log, and `floor` is the newest commit that was pruned from it.
+// The job list in PostgreSQL: commits, change log and snapshots. A batch is one commit in that log,
+// and `floor` is the newest commit that was pruned from it.
 
 package import LockLease
 internal import Postgres

@@ -66,7 +66,6 @@ extension PostgresLeaseStore: MoveTarget {
         return Int(try client.read("SELECT \(sum)").first?.integer(0) ?? 0)
     }
 
-    /// Completes the move: takes on the source store's id, and lets nodes open sessions.
     package func activate(_ ticket: MoveTicket) throws(StoreError) {
         let naming = Step.once("UPDATE meta SET store_id=$1", [.text(ticket.storeID)])
         try commit([Self.admitSessions, naming], ifStoreIs: ticket.text)

@@ -79,7 +79,6 @@ extension PostgresLeaseStore {
         coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
         """
 
-    /// Returns the pending starts that can be claimed now, and when the next one is due.
     package func startOutlook(perJob limit: Int) throws(StoreError) -> PendingStartOutlook {
         let columns = StoredStart.postgresColumns.names("due.")
         let sql = PendingStartOutlook.dueQuery(columns, now: Self.fixedClock, limit: "$2")
@@ -146,7 +145,6 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Records a request to kill a run, and returns the run's record, or `nil` if there is none.
     package func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]

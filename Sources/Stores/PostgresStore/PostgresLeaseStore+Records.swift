@@ -1,4 +1,4 @@
-// Reading run records, and skips: the ranges of scheduled times that did not run.
+// Reading run records and skips.
 
 package import LockLease
 internal import Platform

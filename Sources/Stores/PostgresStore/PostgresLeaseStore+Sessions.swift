@@ -1,4 +1,4 @@
-// Opening, listing and expiring sessions, the leases that nodes renew to prove they are alive.
+// Opening, listing and expiring sessions.
 
 package import LockLease
 internal import Postgres
@@ -41,7 +41,6 @@ extension PostgresLeaseStore {
         return try client.read(sql).all("a session") { $0.session() }
     }
 
-    /// Ends `session` if its renewal counter is still `observed`, and returns whether it did.
     package func expire(
         _ session: SessionID,
         observed: Beat

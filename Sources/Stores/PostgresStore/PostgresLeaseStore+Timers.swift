@@ -1,4 +1,4 @@
-// Timers (one-off starts of a job) in PostgreSQL, which lock their own rows but never the job's.
+// Timers in PostgreSQL, which lock their own rows but never the job's.
 //
 // Writes run on separate threads, so that they do not delay scheduled runs. Each is decided on a
 // slice, an in-memory copy of the rows that it has read.
@@ -14,7 +14,6 @@ extension PostgresLeaseStore {
     /// The timers at which a shared commit is full, since its fixed costs no longer matter.
     private static let timersPerCommit = 250.0
 
-    /// Carries out `order` on a job's timers, and stores the key-value records `writes` with it.
     package nonisolated func timers(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]

@@ -1,5 +1,3 @@
-// The networked store on PostgreSQL: its worker threads, transactions and locks.
-
 package import LockLease
 internal import Platform
 internal import Postgres
@@ -140,7 +138,6 @@ package actor PostgresLeaseStore: LeaseStore {
         try await renewals.renew(session)
     }
 
-    /// Reads the counters that signal new edits, pending starts and kill orders.
     package nonisolated func pulse() async throws(StoreError) -> StorePulse {
         try await pulses.pulse()
     }

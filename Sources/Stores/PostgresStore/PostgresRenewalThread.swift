@@ -1,11 +1,9 @@
-// Renews node sessions (heartbeats) on a dedicated thread, which has priority for connections.
-
 internal import LockLease
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// Renews sessions without queuing behind the process's other store calls.
+/// Renews sessions on a thread of its own, which has priority for connections.
 ///
 /// A renewal is one round trip and locks only the session's row, so a claim that waits for another
 /// node's lock does not delay the heartbeat.

@@ -1,8 +1,6 @@
-// The settings of the PostgreSQL store that an operator or a test can change.
-
 package import Vocabulary
 
-/// Settings of the PostgreSQL store.
+/// The settings of the PostgreSQL store that an operator or a test can change.
 package struct PostgresStoreSettings: Sendable {
     /// The store's clock, or `nil` to use the server's, which is the same for all nodes.
     package var clock: (@Sendable () -> Instant)?

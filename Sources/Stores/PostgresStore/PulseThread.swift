@@ -1,11 +1,9 @@
-// Detects changes in the store through notifications, with polling as a fallback.
-
 internal import LockLease
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// Waits for changes in the store, and notifies other processes of this one's changes.
+/// Waits for changes in the store, by notifications and polling, and notifies others of our own.
 ///
 /// `NOTIFY` is sent from here after the commit, not inside it: the server serializes the commits of
 /// transactions that notify, and claims must not wait in that queue. Notifications (hints) in quick

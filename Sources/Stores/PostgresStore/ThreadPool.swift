@@ -1,5 +1,3 @@
-// Separate threads for store calls that may wait for locks, such as those on chains or timers.
-
 internal import Synchronization
 
 /// A pool of threads, created on demand so that groups of calls do not block each other.

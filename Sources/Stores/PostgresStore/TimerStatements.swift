@@ -1,4 +1,4 @@
-// SQL for timers, the one-off starts of a job; the column `mark` is the hash of a timer's key.
+// SQL for timers; the column `mark` is the hash of a timer's key.
 
 internal import LockLease
 internal import Postgres

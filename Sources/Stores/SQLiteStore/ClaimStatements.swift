@@ -1,5 +1,3 @@
-// Prepared statements that run once for every claimed run.
-
 internal import LockLease
 internal import SQLite
 internal import Vocabulary

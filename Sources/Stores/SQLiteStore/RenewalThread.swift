@@ -1,11 +1,9 @@
-// Renews node sessions (heartbeats) in SQLite, on a dedicated thread and connection.
-
 internal import LockLease
 internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Renews sessions without queuing behind the process's other store calls.
+/// Renews sessions on a thread and a connection of its own, so as not to queue behind other calls.
 ///
 /// Otherwise a burst of claims would delay the node's own heartbeat. Only the file's write lock is
 /// shared, and it is fair.

@@ -1,4 +1,4 @@
-// Backfills in the embedded store: runs requested for past scheduled times that never ran.
+// Backfills in the embedded store.
 
 package import LockLease
 internal import SQLite

@@ -1,4 +1,4 @@
-// Claims, by which a node wins the right to start runs, in the embedded store.
+// Claims in the embedded store.
 
 package import LockLease
 internal import SQLite
@@ -44,7 +44,6 @@ extension SQLiteLeaseStore {
         }
     }
 
-    /// Returns, for each job, the time up to which its scheduled times are claimed or skipped.
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
         try read { file in
             var cursors: [UID: Instant] = [:]

@@ -12,8 +12,6 @@ extension SQLiteLeaseStore {
         return head ?? EventPosition(epoch: 1, commit: 0)
     }
 
-    /// Returns the events after `position`, or `nil` if the feed cannot be continued from there
-    /// because events were pruned or the store was restored.
     package func events(
         after position: EventPosition,
         limit: Int

@@ -8,7 +8,6 @@ extension SQLiteLeaseStore {
     /// The number of jobs to examine before yielding to other calls.
     private static let jobBatchSize: Int64 = 250
 
-    /// Returns the newest ended run of each of the tenant's jobs, if that run failed.
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
         var found: [RunRecord] = []
         var last = ""

@@ -5,7 +5,6 @@ internal import SQLite
 internal import Vocabulary
 
 extension SQLiteLeaseStore {
-    /// Applies a user's command to a flow, in one transaction.
     package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

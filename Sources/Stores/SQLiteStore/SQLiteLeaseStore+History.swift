@@ -16,8 +16,6 @@ extension SQLiteLeaseStore {
         )
     }
 
-    /// Accepts the restored data: starts an epoch (a period of history) numbered above `past`, and
-    /// ends all sessions and runs.
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let file = try file()
         let now = settings.clock()
@@ -43,7 +41,6 @@ extension SQLiteLeaseStore {
         return try identify()
     }
 
-    /// Imports the run history of a backup.
     package func restore(past: [RunEvent]) throws(StoreError) {
         try transact { file, model, _ in
             for job in past.jobs { try file.load(job: job, into: &model) }

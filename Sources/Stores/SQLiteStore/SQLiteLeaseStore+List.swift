@@ -1,5 +1,4 @@
-// The job list (all job and other definitions) in SQLite: commits, change log and snapshots. A
-// batch is one commit, a cursor is a job's scheduling state.
+// The job list in SQLite: commits, change log and snapshots. A batch is one commit.
 
 package import LockLease
 internal import SQLite

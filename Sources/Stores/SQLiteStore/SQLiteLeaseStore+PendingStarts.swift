@@ -29,7 +29,6 @@ extension SQLiteLeaseStore {
         try file().recordedOutcome(id) { $0.pendingStart(author: author) }
     }
 
-    /// Returns the pending starts that can be claimed now, and when the next one is due.
     package func startOutlook(perJob limit: Int) throws(StoreError) -> PendingStartOutlook {
         let sql = PendingStartOutlook.dueQuery(StoredStart.columns, now: "?", limit: "?")
         let file = try file()

@@ -1,4 +1,4 @@
-// Reading and pruning run records, and skips: the ranges of scheduled times that did not run.
+// Reading and pruning run records and skips.
 //
 // The table `cursor` has one row per job, with its retention settings and its latest fencing token.
 

@@ -1,4 +1,4 @@
-// Sessions, the leases that nodes renew to prove they are alive, and the runs that dead ones leave.
+// Sessions in SQLite, and the runs that dead ones leave.
 
 package import LockLease
 internal import SQLite
@@ -82,7 +82,6 @@ extension SQLiteLeaseStore {
         }
     }
 
-    /// Ends `session` if its renewal counter is still `observed`, and returns whether it did.
     package func expire(
         _ session: SessionID,
         observed: Beat
@@ -106,7 +105,6 @@ extension SQLiteLeaseStore {
         locks.drop(session)
     }
 
-    /// Ends up to `limit` of the runs that the session `dead` left open, except those in `spared`.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,

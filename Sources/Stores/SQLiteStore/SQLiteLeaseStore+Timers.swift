@@ -1,4 +1,4 @@
-// Timers (one-off starts of a job) in SQLite; the column `mark` is the hash of a timer's key.
+// Timers in SQLite; the column `mark` is the hash of a timer's key.
 
 package import LockLease
 internal import SQLite

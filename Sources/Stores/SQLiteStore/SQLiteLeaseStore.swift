@@ -1,5 +1,3 @@
-// The embedded store: one SQLite file for all nodes and masters of one host.
-
 package import LockLease
 internal import Platform
 package import Vocabulary
@@ -105,13 +103,11 @@ package actor SQLiteLeaseStore: LeaseStore {
         }
     }
 
-    /// Reads the counters that signal new edits, pending starts and kill orders.
     package func pulse() throws(StoreError) -> StorePulse {
         let meta = try file().meta()
         return StorePulse(head: meta.head, pendingStarts: meta.pendingStarts, kills: meta.kills)
     }
 
-    /// Waits up to `limit` for the counters to differ from `seen`, and returns them.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration

@@ -1,9 +1,7 @@
-// The settings of the embedded store that an operator or a test can change.
-
 internal import Platform
 package import Vocabulary
 
-/// Settings of the embedded store.
+/// The settings of the embedded store that an operator or a test can change.
 package struct SQLiteStoreSettings: Sendable {
     /// The store's clock, which is the same for all users of a file since they share a machine.
     package var clock: @Sendable () -> Instant = { SystemClock.wall }

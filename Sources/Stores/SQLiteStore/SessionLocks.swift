@@ -1,10 +1,8 @@
-// One lock file per session, which the kernel releases when the process exits.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// The file locks that show which processes on a host are still alive.
+/// The file locks, which the kernel releases on exit, that show which processes are still alive.
 ///
 /// Each session's process holds `<store>.sessions/<id>.lock` for the life of the session. Being
 /// able to lock that file proves, within milliseconds and without a clock, that the process is

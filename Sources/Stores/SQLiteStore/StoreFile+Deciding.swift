@@ -1,7 +1,6 @@
 // Applying the store's rules to one call: load their inputs, decide, and write the difference.
 //
-// A cursor is a job's scheduling state, and the ledger is a key-value table. A session is a node's
-// lease, and its beat counts its renewals.
+// A session's beat counts its renewals.
 
 internal import LockLease
 internal import SQLite

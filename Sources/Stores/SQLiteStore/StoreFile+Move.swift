@@ -33,7 +33,6 @@ extension StoreFile: MoveSource {
         --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
         """
 
-    /// Returns the ticket (id) of the move that retired this store, or `nil` if none has.
     func retirement() throws(StoreError) -> MoveTicket? {
         guard try integer("SELECT 1 FROM sqlite_master WHERE name='retired'") != nil else {
             return nil

@@ -1,5 +1,3 @@
-// The tables of the embedded store.
-
 /// The tables of the embedded store and how a file of ours is recognised.
 enum StoreSchema {
     /// `Rota` in ASCII, in the header's application id.

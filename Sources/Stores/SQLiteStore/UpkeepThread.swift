@@ -1,11 +1,9 @@
-// Long reads of the store's file, on a thread and a connection of their own.
-
 internal import LockLease
 internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Checks and copies the file while the store goes on working; reads do not block writers.
+/// Checks and copies the file on a thread and connection of its own; reads do not block writers.
 actor UpkeepThread {
     private static let checkInterval = Duration.seconds(86_400)
 

@@ -1,5 +1,3 @@
-// How a member opens the store that its cluster shares.
-
 package import LockLease
 package import Platform
 internal import Vocabulary

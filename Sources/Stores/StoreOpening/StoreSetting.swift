@@ -1,11 +1,9 @@
-// What a `store:` setting says besides the address: the files that it names, and useless options.
-
 internal import EtcdStore
 package import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// A store's URL, checked as its back end would, but without connecting.
+/// A store's URL, checked without connecting: the files that it names, and its useless options.
 package struct StoreSetting: Sendable {
     /// A sentence for each option that has no effect, with what to write instead.
     package private(set) var ignoredOptions: [String] = []

@@ -1,8 +1,6 @@
-// Selection of the etcd member to use: the one that last responded, until it fails.
-
 internal import Vocabulary
 
-/// The members of one etcd cluster and their health; it uses no clock or random numbers.
+/// Selects the etcd member to use, by the members' health; it uses no clock or random numbers.
 ///
 /// A member is used until it fails. It then backs off for a random time that grows with each
 /// consecutive failure, and is retried earlier only if all members are backing off.

@@ -1,10 +1,8 @@
-// The addresses, credentials and limits for etcd.
-
 internal import HTTPClient
 internal import LockLease
 package import Vocabulary
 
-/// Settings of the etcd store.
+/// The addresses, credentials and limits of the etcd store.
 package struct EtcdSettings: Sendable {
     /// `host:port` of the cluster's members, at least one.
     package var endpoints: [String]

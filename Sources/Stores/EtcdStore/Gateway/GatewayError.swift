@@ -149,7 +149,6 @@ extension GatewayError {
 }
 
 extension StoreError {
-    /// Converts an etcd error to a store error.
     init(_ error: GatewayError) {
         switch error {
         case .notDone(let why): self = .unavailable(why)

@@ -1,8 +1,6 @@
-// Requests to etcd's JSON gateway, written as bytes without a tree of values in between.
-
 internal import Vocabulary
 
-/// Writes the JSON of gateway requests.
+/// Writes the JSON of requests to etcd's gateway directly as bytes.
 ///
 /// The gateway, not consensus, limits etcd's throughput here, and building a dictionary first would
 /// cost about as much as all other client-side work.

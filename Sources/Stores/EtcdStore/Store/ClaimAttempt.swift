@@ -1,4 +1,4 @@
-// The progress of a claim (a request for the right to start runs), and its record for retries.
+// The progress of a claim, and its record for retries.
 
 internal import LockLease
 internal import Vocabulary
@@ -92,9 +92,8 @@ struct ClaimAttempt {
     /// Adopts those outcomes of an earlier attempt that took effect.
     ///
     /// That attempt may have won less than it planned. A win is confirmed by its runs or, if it
-    /// started none, by the job's cursor (its last decided scheduled time). An unconfirmed item is
-    /// decided again: either it was never won, or its runs have ended and been pruned, and need no
-    /// second start.
+    /// started none, by the job's cursor. An unconfirmed item is decided again: either it was never
+    /// won, or its runs have ended and been pruned, and need no second start.
     mutating func recover(_ kept: RequestOutcomeValue, _ slice: EtcdSlice) throws(StoreError) {
         guard case .claim(let remembered) = kept, remembered.count == items.count else {
             throw .reused(id)

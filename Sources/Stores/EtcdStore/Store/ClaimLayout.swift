@@ -1,4 +1,4 @@
-// How the writes of a claim (a node's request to start runs) are arranged in one etcd transaction.
+// How the writes of a claim are arranged in one etcd transaction.
 
 internal import LockLease
 internal import Vocabulary

@@ -1,4 +1,4 @@
-// Backfills in etcd: queueing runs for past scheduled times that never ran.
+// Backfills in etcd.
 
 package import LockLease
 package import Vocabulary

@@ -1,4 +1,4 @@
-// Closes runs in etcd when their node reports a result, is found dead, or ends its session (lease).
+// Closes runs in etcd when their node reports a result, is found dead, or ends its session.
 //
 // Each call reads a slice (a partial copy of the store), decides on it in memory, and writes the
 // difference. It retries after a conflict, and its turn is its place among the competing writers.
@@ -149,7 +149,6 @@ extension EtcdLeaseStore {
 
     // MARK: Runs of sessions that ended
 
-    /// Closes up to `limit` open runs of the expired session `dead`, and returns them.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,

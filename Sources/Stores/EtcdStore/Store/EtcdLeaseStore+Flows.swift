@@ -4,7 +4,6 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Carries out a command on a flow, such as a retry or a kill, in one commit with `writes`.
     package func applyFlowOrder(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

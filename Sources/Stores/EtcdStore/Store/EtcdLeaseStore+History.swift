@@ -86,7 +86,7 @@ extension EtcdLeaseStore {
 
     // MARK: Accepting
 
-    /// Puts a restored store into service, starting an epoch (a period of history) above `past`.
+    /// Puts a restored store into service, starting an epoch above `past`.
     ///
     /// No etcd transaction could hold all jobs, so this takes several steps. The first ends every
     /// session and blocks new ones, so nothing can be claimed until the last step begins the epoch.

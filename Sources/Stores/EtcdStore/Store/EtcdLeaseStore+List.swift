@@ -1,4 +1,4 @@
-// The job list (all job and other definitions) in etcd: its commits, and its head, the newest one.
+// The job list in etcd: its commits, and its head, the newest one.
 //
 // A slice is the part of the store that a call has read into memory.
 

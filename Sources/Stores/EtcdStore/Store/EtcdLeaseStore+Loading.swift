@@ -58,7 +58,6 @@ extension EtcdLeaseStore {
         return ids.sorted()
     }
 
-    /// Loads all pending starts of the job `uid`.
     func load(allWaitingFor uid: UID, into slice: inout EtcdSlice) async throws(StoreError) {
         var entries: [KeyEntry] = []
         try await allPages(under: keys.waiting(of: uid), at: slice.revision) { entries += $0 }

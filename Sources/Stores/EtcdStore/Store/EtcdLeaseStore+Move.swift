@@ -81,7 +81,6 @@ extension EtcdLeaseStore: MoveTarget {
         return kind == .jobs ? count / 2 : count
     }
 
-    /// Completes the move: takes on the source store's id, and lets nodes open sessions.
     package func activate(_ ticket: MoveTicket) async throws(StoreError) {
         try await updateRunIndex()
         let naming = KeyOperation.put(keys.identity, IdentityValue(id: ticket.storeID).bytes)

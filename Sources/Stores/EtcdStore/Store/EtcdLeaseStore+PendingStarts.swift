@@ -93,7 +93,6 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Records a request to kill a run, and returns the run's record, or `nil` if there is none.
     package func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]
@@ -118,7 +117,6 @@ extension EtcdLeaseStore {
 
     // MARK: Pending starts
 
-    /// Returns the pending starts that can be claimed now, and when the next one is due.
     package func startOutlook(perJob limit: Int) async throws(StoreError) -> PendingStartOutlook {
         try await ready()
         let now = gateway.clock

@@ -1,4 +1,4 @@
-// Reading run records, and skips: the ranges of scheduled times that did not run.
+// Reading run records and skips.
 
 package import LockLease
 package import Vocabulary
@@ -287,7 +287,6 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
-    /// Decodes a stored range of skipped times.
     func skip(_ entry: KeyEntry) throws(StoreError) -> StoredSkip {
         try decoding("a skip") {
             let last = try keys.lastNumber(entry.key)

@@ -102,7 +102,6 @@ extension EtcdLeaseStore {
             .sorted { $0.id < $1.id }
     }
 
-    /// Ends `session` unless it was renewed after `observed`; returns whether this call ended it.
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
         try await ready()
         let nonce = random.next()

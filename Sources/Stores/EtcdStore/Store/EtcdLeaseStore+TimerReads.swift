@@ -1,4 +1,4 @@
-// Reading timers, the one-off starts of a job at a given time, from etcd.
+// Reading timers from etcd.
 
 package import LockLease
 internal import Vocabulary

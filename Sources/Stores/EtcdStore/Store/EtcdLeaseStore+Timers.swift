@@ -1,4 +1,4 @@
-// Changing timers (one-off starts of a job) in etcd, with a retry after each write conflict.
+// Changing timers in etcd, with a retry after each write conflict.
 //
 // A slice is the part of the store that a call has read into memory.
 

@@ -1,10 +1,8 @@
-// Renews node sessions (heartbeats) in etcd, on a dedicated thread with its own connections.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Renews sessions without queuing behind the process's other store calls.
+/// Renews sessions on a thread and connections of its own, so as not to queue behind other calls.
 actor EtcdRenewals {
     private let keys: StoreKeys
     private let gateway: EtcdGateway

@@ -1,9 +1,7 @@
-// The data that one call has read from the store, and the conditions that detect changes to it.
-
 internal import LockLease
 internal import Vocabulary
 
-/// An in-memory copy of the part of the store that one call has read.
+/// An in-memory copy of what one call has read, with the conditions that detect changes to it.
 struct EtcdSlice {
     /// A job's settings (`policy`) and run state (`cursor`), with their revisions, or 0 if missing.
     struct StoredJob: Equatable {
@@ -26,7 +24,7 @@ struct EtcdSlice {
     var counters = CounterValue()
     /// The modification revisions of individually read keys, with 0 for a missing key.
     var revisions: [EtcdKey: Int64] = [:]
-    /// The conditions on ledger records (key-value data) that must still hold at commit.
+    /// The conditions on ledger records that must still hold at commit.
     var ledgerConditions: [KeyCondition] = []
     /// The calls that are queued for contested jobs; read only for jobs in chains, pools and such.
     var reservations: [Reservation] = []

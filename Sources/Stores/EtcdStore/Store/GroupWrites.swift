@@ -11,7 +11,7 @@ struct GroupWrite {
 }
 
 extension EtcdSlice {
-    /// Splits `delta` into writes per group, and writes of key-value (ledger) records in no group.
+    /// Splits `delta` into writes per group, and writes of ledger records in no group.
     func groupWrites(
         _ groups: [JobGroup],
         _ jobs: [JobWrite],

@@ -1,9 +1,7 @@
-// A cache of the job state that this process last wrote, so that its next claim can skip a read.
-
 internal import LockLease
 internal import Vocabulary
 
-/// Jobs, sessions and calendars as this process last read or wrote them.
+/// Jobs, sessions and calendars as this process last read or wrote them, to save a claim its read.
 ///
 /// Reads are never served from the cache. Decisions based on it are written on the condition that
 /// it is still current, so a stale entry only costs a second attempt.

@@ -8,8 +8,7 @@ internal import LockLease
 struct PendingStartIDBlock {
     /// The number of ids in a block, more than one etcd transaction can use.
     static let blockSize: Int64 = 100_000
-    /// Skips the lower half of each epoch's ids, which members running 0.2.0 use; an epoch is the
-    /// period between two restores of the store.
+    /// Skips the lower half of each epoch's ids, which members running 0.2.0 use.
     private static let offset = StoreHistory.firstNumber(ofEpoch: 1) / 2
 
     /// The most recently allocated id, or the one just before the block.

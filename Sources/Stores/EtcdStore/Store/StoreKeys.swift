@@ -1,5 +1,3 @@
-// The key layout of the etcd store.
-
 internal import LockLease
 internal import Vocabulary
 

@@ -42,7 +42,7 @@ struct Turn {
     let label: () -> String
     fileprivate var rounds = 0
     fileprivate var reservation: EtcdKey?
-    /// The jobs and ledger (key-value) records that the last attempt failed to write.
+    /// The jobs and ledger records that the last attempt failed to write.
     fileprivate var contested = JobGroup()
     /// Whether the call has given way to another's reservation, and so must join the queue.
     fileprivate var hasYielded = false

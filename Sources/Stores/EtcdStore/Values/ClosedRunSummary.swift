@@ -1,5 +1,3 @@
-// An entry of the index of a job's closed runs, as bytes.
-
 internal import LockLease
 internal import Vocabulary
 
