@@ -1,7 +1,4 @@
-// The state of one scheduled time of a job, across all its attempts and shards.
-//
-// A chain is a job and the downstream jobs that run after it for the same scheduled time. Steps are
-// kept in the ledger, the store's key-value records.
+// The state of one scheduled time of a job, across all its attempts and shards, in the ledger.
 
 package import Vocabulary
 
@@ -105,7 +102,6 @@ package struct StepShards: Equatable, Sendable {
     var issued = 0
     /// The shards that are waiting to start or running.
     var live: [Int] = []
-    /// The shards waiting to be rerun.
     var toRerun: [Int] = []
     /// The attempt number with which shards start, raised each time the step is rerun.
     var firstAttempt = 1
@@ -155,9 +151,12 @@ struct StepIndex {
         open.removeAll { $0 == time }
         finished.removeAll { $0 == time }
         if isFinished { finished.append(time) } else { open.append(time) }
-        let evicted =
-            finished.count > Self.finishedLimit
-            ? finished.removeFirst() : open.count > 2 * Self.backlogLimit ? open.removeFirst() : nil
+        var evicted: Instant?
+        if finished.count > Self.finishedLimit {
+            evicted = finished.removeFirst()
+        } else if open.count > 2 * Self.backlogLimit {
+            evicted = open.removeFirst()
+        }
         horizon = max(horizon, evicted ?? horizon)
         return evicted
     }

@@ -1,7 +1,6 @@
 // Encodes the outcome of a store request, so that a retry gets the same response and has no effect.
 //
-// A job's body is its encoded definition, and its cursor is the time up to which every scheduled
-// time was run or skipped.
+// A job's body is its encoded definition.
 
 package import Vocabulary
 
@@ -135,9 +134,7 @@ extension PackedReader {
             notBefore: Instant(unixMilliseconds: notBefore)
         )
     }
-}
 
-extension PackedReader {
     /// Decodes the outcomes of a repeated claim, and throws if there are fewer than `items`.
     ///
     /// A run that is already closed and pruned is omitted, since it needs no second start.

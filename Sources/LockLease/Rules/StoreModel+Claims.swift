@@ -1,7 +1,6 @@
-// Decides claims (a node's requests to start runs), pending starts and kills.
+// Decides claims, pending starts and kills.
 //
-// A session is a node's lease. A job's cursor is its scheduling state, in which `at` is the time up
-// to which its schedule has been handled. Its flow is its dependencies, shards, pool and the like.
+// A job's flow is its dependencies, shards, pool and the like.
 
 package import Vocabulary
 
@@ -10,6 +9,9 @@ extension ClaimOutcome {
 }
 
 extension StoreModel {
+    /// The new pending starts, and the bytes of run values, at which a claim defers further flows.
+    private static let claimLimit = (starts: 1_000, valueBytes: 256 << 10)
+
     /// Decides which of `items` the node of `session` may run; a repeated `id` wins the same runs.
     package mutating func claim(
         _ session: SessionID,
@@ -32,9 +34,9 @@ extension StoreModel {
             claimContext = item.snapshot
             guard item.snapshot != nil else { return decide(item, for: view, &hasKilled) }
             // Shards and values must not make the commit too large; the rest is claimed later.
-            guard counters.pendingStarts - startsBefore < 1_000, valueBytes < 256 << 10 else {
-                return .early(clock: now)
-            }
+            guard counters.pendingStarts - startsBefore < Self.claimLimit.starts,
+                valueBytes < Self.claimLimit.valueBytes
+            else { return .early(clock: now) }
             let outcome = decide(item, for: view, &hasKilled)
             for run in item.runIDs { valueBytes += runs[run]?.record.details.count ?? 0 }
             return outcome
@@ -55,7 +57,7 @@ extension StoreModel {
         for session: SessionView,
         _ hasKilled: inout Bool
     ) -> ClaimOutcome {
-        guard let job = jobs[item.job]?.cursor, !job.isDeleted else { return .gone }
+        guard let job = liveJob(item.job) else { return .gone }
         guard job.revision == item.revision else { return .stale(current: job.revision) }
         facts?.subject = job.uid
         enterFlow(of: job)
@@ -321,12 +323,8 @@ extension StoreModel {
         let job = cursor.uid
         // A burst takes times ahead of the clock, whose runs may have ended already.
         let finished = cursor.policy.flow == nil ? [] : index(of: job)?.finished ?? []
-        let taken = Set(
-            runs.values.map(\.record.key).filter { $0.job == job }.map(\.scheduledTime)
-                + pending.values.map(\.pendingStart.key).filter { $0.job == job }.map(
-                    \.scheduledTime
-                )
-        ).union(finished)
+        let keys = runs.values.map(\.record.key) + pending.values.map(\.pendingStart.key)
+        let taken = Set(keys.filter { $0.job == job }.map(\.scheduledTime) + finished)
         var time = now
         while time.unixMilliseconds % 1_000 == 0 || taken.contains(time) {
             time = time + .milliseconds(1)
@@ -352,10 +350,8 @@ extension StoreModel {
         if start.cause.isShard { haltShards(of: job, start.key.scheduledTime) }
         withdraw(start)
         if start.cause.isOfSchedule {
-            var skip = SkipRange.single(
-                start.key.scheduledTime,
-                because: author == nil ? .overlap : .cancelled
-            )
+            let reason: SkipReason = author == nil ? .overlap : .cancelled
+            var skip = SkipRange.single(start.key.scheduledTime, because: reason)
             skip.author = author
             put(skip, of: job)
         } else if let author, let previous = start.cause.previousRun,

@@ -1,7 +1,7 @@
-// Selection of the timers (one-off starts of a job) that a node gets when it asks for due ones.
+// Selection of the timers that a node gets when it asks for due ones.
 //
-// Timers may run in workers, the processes of a user's app. A build is a numbered version of that
-// app, and a timer prefers a worker that is at least as new as the build that set it.
+// A build is a numbered version of a user's app. A timer prefers a worker that is at least as new
+// as the build that set it.
 
 internal import Vocabulary
 
@@ -69,10 +69,8 @@ extension StoreModel {
         let fence = FencingToken(number(of: call))
         call.outcome.grants.reserveCapacity(candidates.count)
         for (var timer, lowestBuild) in candidates {
-            var attempt = TimerAttempt(
-                run: RunID(at: now, timer.id.keyHash, claim.nonce),
-                of: job.name
-            )
+            let run = RunID(at: now, timer.id.keyHash, claim.nonce)
+            var attempt = TimerAttempt(run: run, of: job.name)
             attempt.number = timer.started + 1
             attempt.due = timer.plan.due
             attempt.fence = max(fence, FencingToken((timer.attempts.last?.fence.rawValue ?? 0) + 1))

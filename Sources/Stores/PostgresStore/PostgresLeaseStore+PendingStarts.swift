@@ -79,7 +79,6 @@ extension PostgresLeaseStore {
         coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
         """
 
-    /// Returns the pending starts that can be claimed now, and when the next one is due.
     package func startOutlook(perJob limit: Int) throws(StoreError) -> PendingStartOutlook {
         let columns = StoredStart.postgresColumns.names("due.")
         let sql = PendingStartOutlook.dueQuery(columns, now: Self.fixedClock, limit: "$2")
@@ -95,7 +94,7 @@ extension PostgresLeaseStore {
         let counts = results[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
         return PendingStartOutlook(
             due: try results[0].all("a trigger") { $0.pending().pendingStart },
-            next: results[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
+            next: results[1].first?.instant(1),
             clock: results[1].clock,
             waiting: Dictionary(counts, uniquingKeysWith: +)
         )
@@ -146,7 +145,6 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Records a request to kill a run, and returns the run's record, or `nil` if there is none.
     package func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]

@@ -1,5 +1,3 @@
-// The embedded store: one SQLite file for all nodes and masters of one host.
-
 package import LockLease
 internal import Platform
 package import Vocabulary
@@ -105,13 +103,11 @@ package actor SQLiteLeaseStore: LeaseStore {
         }
     }
 
-    /// Reads the counters that signal new edits, pending starts and kill orders.
     package func pulse() throws(StoreError) -> StorePulse {
         let meta = try file().meta()
         return StorePulse(head: meta.head, pendingStarts: meta.pendingStarts, kills: meta.kills)
     }
 
-    /// Waits up to `limit` for the counters to differ from `seen`, and returns them.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
@@ -151,9 +147,10 @@ extension SQLiteLeaseStore {
     /// - Precondition: This process has no connection, since closing the file drops all its locks.
     package static func checkLog(beside path: String) throws(StoreError) {
         let log = ifSuccessful { try FileStore.beginning(of: path + "-wal", limit: 1) }
-        guard log?.isEmpty == false,
-            ifSuccessful({ try FileStore.beginning(of: path, limit: 19) })?.dropFirst(18) == [1]
-        else { return }
+        guard log?.isEmpty == false else { return }
+        let (versionOffset, rollbackMode) = (18, UInt8(1))
+        let header = ifSuccessful { try FileStore.beginning(of: path, limit: versionOffset + 1) }
+        guard header?.dropFirst(versionOffset) == [rollbackMode] else { return }
         throw .incompatible(
             """
             \(path) was restored, but \(path)-wal belongs to the former file. Stop all members, \

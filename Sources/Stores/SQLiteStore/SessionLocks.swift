@@ -1,10 +1,8 @@
-// One lock file per session, which the kernel releases when the process exits.
-
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// The file locks that show which processes on a host are still alive.
+/// The file locks, which the kernel releases on exit, that show which processes are still alive.
 ///
 /// Each session's process holds `<store>.sessions/<id>.lock` for the life of the session. Being
 /// able to lock that file proves, within milliseconds and without a clock, that the process is
@@ -28,7 +26,8 @@ struct SessionLocks: ~Copyable {
             try FileStore.makeFolder(folder, mode: 0o700)
             let lock = try FileLock(path: file(of: session))
             guard try lock.tryLock() else {
-                throw SystemError(code: 11, while: "lock \(file(of: session))")
+                let wouldBlock: Int32 = 11
+                throw SystemError(code: wouldBlock, while: "lock \(file(of: session))")
             }
             held[session] = lock
         }

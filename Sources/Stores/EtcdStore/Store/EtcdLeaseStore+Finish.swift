@@ -1,4 +1,4 @@
-// Closes runs in etcd when their node reports a result, is found dead, or ends its session (lease).
+// Closes runs in etcd when their node reports a result, is found dead, or ends its session.
 //
 // Each call reads a slice (a partial copy of the store), decides on it in memory, and writes the
 // difference. It retries after a conflict, and its turn is its place among the competing writers.
@@ -17,7 +17,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [FinishOutcome] {
         try await ready()
         var outcomes: [FinishOutcome] = []
-        for batch in completions.chunks(of: Self.completionsPerWrite) {
+        for batch in completions.slices(ofAtMost: Self.completionsPerWrite) {
             do throws(StoreError) {
                 outcomes += try await finish(session, batch: Array(batch))
             } catch {
@@ -149,7 +149,6 @@ extension EtcdLeaseStore {
 
     // MARK: Runs of sessions that ended
 
-    /// Closes up to `limit` open runs of the expired session `dead`, and returns them.
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
@@ -250,16 +249,19 @@ extension EtcdLeaseStore {
                 let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.closeSession(session, at: gateway.clock)
                 }
+                let isLive = value.end == nil
+                let conditions: [KeyCondition] = isLive ? [.exists(keys.liveSession(session))] : []
+                let ending =
+                    isLive
+                    ? end(session, value, beat: entry.beat, at: gateway.clock, nonce: nonce) : []
                 let failed: Set<UID>?
                 do throws(StoreError) {
                     failed = try await write(
                         slice,
                         model,
                         .eachJob,
-                        if: value.end == nil ? [.exists(keys.liveSession(session))] : [],
-                        with: value.end == nil
-                            ? end(session, value, beat: entry.beat, at: gateway.clock, nonce: nonce)
-                            : [],
+                        if: conditions,
+                        with: ending,
                         in: &turn
                     )
                 } catch {

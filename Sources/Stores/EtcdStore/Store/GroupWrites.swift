@@ -11,7 +11,7 @@ struct GroupWrite {
 }
 
 extension EtcdSlice {
-    /// Splits `delta` into writes per group, and writes of key-value (ledger) records in no group.
+    /// Splits `delta` into writes per group, and writes of ledger records in no group.
     func groupWrites(
         _ groups: [JobGroup],
         _ jobs: [JobWrite],
@@ -84,7 +84,7 @@ extension EtcdTransaction {
         width: Int,
         _ keys: StoreKeys
     ) -> KeyOperation {
-        let steps: [KeyOperation] = conditions.chunks(of: assertionSize).map {
+        let steps: [KeyOperation] = conditions.slices(ofAtMost: assertionSize).map {
             .nested(Self(conditions: Array($0), failure: [.touch(keys.absent($0.startIndex))]))
         }
         return step(steps, width: width - assertionSize)

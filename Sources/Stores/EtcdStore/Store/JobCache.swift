@@ -1,9 +1,7 @@
-// A cache of the job state that this process last wrote, so that its next claim can skip a read.
-
 internal import LockLease
 internal import Vocabulary
 
-/// Jobs, sessions and calendars as this process last read or wrote them.
+/// Jobs, sessions and calendars as this process last read or wrote them, to save a claim its read.
 ///
 /// Reads are never served from the cache. Decisions based on it are written on the condition that
 /// it is still current, so a stale entry only costs a second attempt.
@@ -28,6 +26,7 @@ struct JobCache {
 
     /// The maximum number of cached jobs, and of cached runs.
     private static let limit = 50_000
+    private static let calendarLimit = 1_000
 
     private var jobs: [UID: CachedJob] = [:]
     private var runs: [RunID: CachedRun] = [:]
@@ -101,7 +100,7 @@ struct JobCache {
     }
 
     mutating func remember(_ calendar: ObjectRecord, at key: EtcdKey, revision: Int64) {
-        if calendars.count >= 1_000 { calendars = [:] }
+        if calendars.count >= Self.calendarLimit { calendars = [:] }
         var record = calendar
         record.body = []
         calendars[key] = Calendar(record: record, revision: revision)

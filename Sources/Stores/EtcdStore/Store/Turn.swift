@@ -42,7 +42,7 @@ struct Turn {
     let label: () -> String
     fileprivate var rounds = 0
     fileprivate var reservation: EtcdKey?
-    /// The jobs and ledger (key-value) records that the last attempt failed to write.
+    /// The jobs and ledger records that the last attempt failed to write.
     fileprivate var contested = JobGroup()
     /// Whether the call has given way to another's reservation, and so must join the queue.
     fileprivate var hasYielded = false
@@ -116,10 +116,7 @@ extension EtcdLeaseStore {
     /// Deletes the call's reservation; a leftover one delays others once, by
     /// ``EtcdSettings/reservationTimeout``.
     private func release(_ turn: Turn) async {
-        guard let reservation = turn.reservation, ifSuccessful({ try reachability.check() }) != nil
-        else {
-            return
-        }
+        guard let reservation = turn.reservation, reachability.isReachable else { return }
         await bestEffort {
             try await gateway.transact(EtcdTransaction(success: [.delete(reservation)]))
         }
