@@ -1,5 +1,7 @@
 // Value types that describe a program's commands, arguments, options and examples.
 
+internal import Vocabulary
+
 /// The definition of one command of a program.
 package struct Command: Equatable, Sendable {
     /// The words that name it, such as `["job", "add"]`; empty for a program with one command.
@@ -191,9 +193,7 @@ package struct Option: Equatable, Sendable {
         _ summary: String,
         from source: ValueSource = .anything
     ) -> Self {
-        var option = Self(name: name, short: short, valueName: valueName, summary: summary)
-        option.source = source
-        return option
+        Self(name: name, short: short, valueName: valueName, summary: summary, source: source)
     }
 
     package static func repeated(
@@ -203,9 +203,8 @@ package struct Option: Equatable, Sendable {
         _ summary: String,
         from source: ValueSource = .anything
     ) -> Self {
-        var option = text(name, short: short, valueName, summary, from: source)
-        option.count = .repeated
-        return option
+        let option = text(name, short: short, valueName, summary, from: source)
+        return modified(option) { $0.count = .repeated }
     }
 
     package static func number(
@@ -215,13 +214,7 @@ package struct Option: Equatable, Sendable {
         _ summary: String,
         in range: ClosedRange<Int> = 0...Int.max
     ) -> Self {
-        Self(
-            name: name,
-            short: short,
-            kind: .number(range),
-            valueName: valueName,
-            summary: summary
-        )
+        modified(text(name, short: short, valueName, summary)) { $0.kind = .number(range) }
     }
 
     package static func duration(_ name: String, _ valueName: String, _ summary: String) -> Self {
@@ -230,16 +223,12 @@ package struct Option: Equatable, Sendable {
 
     /// Returns a copy of the option that requires at least one of `others`.
     package func only(with others: String...) -> Self {
-        var option = self
-        option.requiredOptions = others
-        return option
+        modified(self) { $0.requiredOptions = others }
     }
 
     /// Returns a copy of the option that cannot be combined with any of `others`.
     package func excluding(_ others: String...) -> Self {
-        var option = self
-        option.excluded += others
-        return option
+        modified(self) { $0.excluded += others }
     }
 
     /// The required options, formatted as `--a or --b`; `nil` if there are none.

@@ -28,9 +28,7 @@ package enum Completion: Equatable, Sendable {
 
 /// A shell with programmable completion.
 package enum Shell: String, CaseIterable, Sendable {
-    case bash
-    case zsh
-    case fish
+    case bash, zsh, fish
 }
 
 extension CommandTable {

@@ -66,13 +66,11 @@ package struct SettingsFile: Equatable, Sendable {
         let (name, rest) = (line[..<equals].trimmed, line[equals...].dropFirst())
         guard !name.isEmpty, !name.contains(where: \.isWhitespace) else { return nil }
         if let quote = rest.trimmed.first, "\"'".contains(quote) {
-            let parts = rest.trimmed.dropFirst().split(
-                separator: quote,
-                maxSplits: 1,
-                omittingEmptySubsequences: false
-            )
-            guard parts.count == 2, (parts[1].trimmed.first ?? "#") == "#" else { return nil }
-            return (String(name), String(parts[0]))
+            let inside = rest.trimmed.dropFirst()
+            guard let end = inside.firstIndex(of: quote) else { return nil }
+            let after = inside[end...].dropFirst().trimmed
+            guard after.isEmpty || after.first == "#" else { return nil }
+            return (String(name), String(inside[..<end]))
         }
         let comment = zip(rest, rest.indices.dropFirst()).first {
             $0.isWhitespace && rest[$1] == "#"

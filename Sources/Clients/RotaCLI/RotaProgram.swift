@@ -46,10 +46,8 @@ package enum RotaProgram {
             let shell = invocation.argument("SHELL").flatMap(Shell.init(rawValue:)) ?? .bash
             system.print(RotaTable.table.completionScript(shell))
         case "schema":
-            system.terminal.write(
-                JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8,
-                to: .output
-            )
+            let schema = JSON.bytes(Manifest.schema, pretty: true)
+            system.terminal.write(schema + "\n".utf8, to: .output)
         case "__complete": await CompletionResponder.print(invocation.arguments("WORD"), in: system)
         default: return await runInSession(invocation, in: system)
         }
@@ -78,19 +76,16 @@ package enum RotaProgram {
                 if code == .done { warnOfUnusedOptions(session) }
                 return code
             } catch {
-                throw await session.suggesting(on: error).inTenant(
-                    invocation.text(GlobalOption.tenant)
-                )
+                let failure = await session.suggesting(on: error)
+                throw failure.inTenant(invocation.text(GlobalOption.tenant))
             }
         } catch {
             let words =
                 error.isUsage
                 ? usage(error, of: "rota \(path)")
                 : error.text(styler: styler, verbosity: verbosity)
-            let width = system.terminal.isTerminal(.errors) ? system.terminal.width : nil
-            let text =
-                error.document(in: OutputFormat(invocation)) ?? words.wrapped(to: width, indent: 2)
-            system.printError(text)
+            let document = error.document(in: OutputFormat(invocation))
+            system.printError(document ?? words.wrapped(to: system.width(of: .errors), indent: 2))
             return error.code
         }
     }
@@ -107,12 +102,8 @@ package enum RotaProgram {
 
     /// Formats a command's usage error in the same way as the parser's errors.
     private static func usage(_ failure: Failure, of command: String) -> String {
-        let error = UsageError(
-            command: command,
-            problem: .other(failure.what),
-            example: failure.next
-        )
-        return "\(error)\n"
+        let problem = UsageError.Problem.other(failure.what)
+        return "\(UsageError(command: command, problem: problem, example: failure.next))\n"
     }
 
     private static func help(_ words: [String], in system: CommandEnvironment) -> ExitCode {
@@ -121,10 +112,8 @@ package enum RotaProgram {
             return .done
         }
         let table = RotaTable.table
-        guard
-            words.isEmpty || table.command(at: words) != nil
-                || !table.subcommands(after: words).isEmpty
-        else {
+        let isKnown = table.command(at: words) != nil || !table.subcommands(after: words).isEmpty
+        guard words.isEmpty || isKnown else {
             let topics = HelpTopic.allCases.map(\.rawValue)
             let known = table.subcommands(after: []).map(\.word) + topics
             let near = words[0].nearest(among: known).map { ". Did you mean \"\($0)\"?" } ?? ""
@@ -138,6 +127,11 @@ package enum RotaProgram {
 }
 
 extension CommandEnvironment {
+    /// The width of `stream`, or `nil` if that is not a terminal.
+    func width(of stream: Terminal.Stream) -> Int? {
+        terminal.isTerminal(stream) ? terminal.width : nil
+    }
+
     func printError(_ text: String) { terminal.write(Array(text.utf8), to: .errors) }
 
     func print(_ text: String) {

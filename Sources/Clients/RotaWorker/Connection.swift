@@ -27,14 +27,12 @@ public struct Connection: Sendable {
     ///   - authorityFile: The cluster's certificate authority; `ROTA_AUTHORITY_FILE` by default.
     public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
         let environment = ProcessInfo.processInfo.environment
-        let listed = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(
-            separator: ","
-        ).map { $0.trimmingCharacters(in: ["/", " "]) }
+        let text = url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471"
+        let listed = text.split(separator: ",").map { $0.trimmingCharacters(in: ["/", " "]) }
         let first = listed.indices.randomElement() ?? 0
         urls = Array(listed[first...] + listed[..<first])
-        givenToken = (token ?? environment["ROTA_TOKEN"])?.trimmingCharacters(
-            in: .whitespacesAndNewlines
-        )
+        let token = token ?? environment["ROTA_TOKEN"]
+        givenToken = token?.trimmingCharacters(in: .whitespacesAndNewlines)
         tokenFile = environment["ROTA_TOKEN_FILE"].map(TokenFile.init)
         tokenError = tokenFile?.read().error
         self.authorityFile = authorityFile ?? environment["ROTA_AUTHORITY_FILE"]
@@ -44,9 +42,8 @@ public struct Connection: Sendable {
 
     /// The nodes that have not failed lately, and then the others, the oldest failure first.
     private var preferredURLs: [String] {
-        let (failures, forgotten) = (
-            Self.failures.withLock { $0 }, ContinuousClock.now - Self.avoidance
-        )
+        let failures = Self.failures.withLock { $0 }
+        let forgotten = ContinuousClock.now - Self.avoidance
         func failure(_ url: String) -> ContinuousClock.Instant {
             max(failures[url] ?? forgotten, forgotten)
         }

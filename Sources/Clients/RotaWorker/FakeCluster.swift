@@ -89,11 +89,8 @@ public final class FakeCluster: Sendable {
         return update { state in
             let old = state.entries.firstIndex { $0.job == job && $0.timer.key == new.key }
             if let old, !new.replaces {
-                return TimerChange(
-                    key: new.key,
-                    result: .existed,
-                    state: state.entries[old].timer.state
-                )
+                let existing = state.entries[old].timer
+                return TimerChange(key: new.key, result: .existed, state: existing.state)
             }
             let former = old.map { state.entries.remove(at: $0) }
             let due = new.time ?? state.now + new.delay / .seconds(1)

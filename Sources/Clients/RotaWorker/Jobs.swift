@@ -21,11 +21,8 @@ public struct Jobs: Sendable {
         guard let instant = response["instant"]?.text else {
             throw WorkerError("the node's response has no time for the start of \(job)")
         }
-        return StartedJob(
-            job: response["job"]?.text ?? job,
-            instant: instant,
-            connection: connection
-        )
+        let name = response["job"]?.text ?? job
+        return StartedJob(job: name, instant: instant, connection: connection)
     }
 }
 

@@ -133,10 +133,8 @@ public final class Run: Sendable {
         state.withLock {
             var end = min(limit, $0.pending.count)
             while end < $0.pending.count, $0.pending[end] & 0xC0 == 0x80 { end -= 1 }
-            return (
-                $0.offset, String(decoding: $0.pending[..<end], as: UTF8.self),
-                end == $0.pending.count
-            )
+            let text = String(decoding: $0.pending[..<end], as: UTF8.self)
+            return ($0.offset, text, end == $0.pending.count)
         }
     }
 

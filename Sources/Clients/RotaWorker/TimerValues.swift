@@ -101,21 +101,17 @@ extension TimerChange {
     var hasChanged: Bool { result == .set && !isRepeated }
 
     init(_ item: JSON?, of key: String) throws {
+        let isRepeated = item?["repeated"] == .bool(true)
         let result: Result =
             switch item?["result"]?.text {
             case "created", "replaced": .set
-            case "kept": item?["repeated"] == .bool(true) ? .set : .existed
+            case "kept": isRepeated ? .set : .existed
             case "cancelled": item?["unknown"] == .bool(true) ? .unknown : .inTime
             case "started": .tooLate
             case "over-quota": .overQuota
             default: throw WorkerError("the node's response has no result for the timer")
             }
-        self.init(
-            key: key,
-            result: result,
-            state: item?["state"]?.text,
-            isRepeated: item?["repeated"] == .bool(true)
-        )
+        self.init(key: key, result: result, state: item?["state"]?.text, isRepeated: isRepeated)
     }
 }
 

@@ -116,11 +116,8 @@ public struct Timers: Sendable {
         if let fake = FakeCluster.current.get() {
             return fake.timers(of: job).first { $0.key == key }
         }
-        let view = try await connection.change(
-            nil,
-            at: "\(path)/\(Self.escaped(key))",
-            doubt: "the timer could not be read"
-        )
+        let doubt = "the timer could not be read"
+        let view = try await connection.change(nil, at: path(of: key), doubt: doubt)
         return view == .null ? nil : try TimerStatus(view)
     }
 
@@ -133,7 +130,7 @@ public struct Timers: Sendable {
         }
         let view = try await connection.poll(
             nil,
-            at: "\(path)/\(Self.escaped(key))",
+            at: path(of: key),
             for: "the timer \(key) of \(job)",
             timeout: timeout
         ) { !["waiting", "running"].contains($0["state"]?.text) }
@@ -141,6 +138,8 @@ public struct Timers: Sendable {
     }
 
     private var path: String { "/v1/jobs/\(Self.escaped(job))/timers" }
+
+    private func path(of key: String) -> String { "\(path)/\(Self.escaped(key))" }
 
     private static func escaped(_ text: String) -> String {
         text.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""

@@ -218,9 +218,9 @@ actor WorkLoop {
         else {
             return logOnce("\(error); trying again")
         }
-        (failure, shutdownAt, needsReport) = (
-            failure ?? WorkerError("\(error)"), shutdownAt ?? .now, request != .report
-        )
+        failure = failure ?? WorkerError("\(error)")
+        shutdownAt = shutdownAt ?? .now
+        needsReport = request != .report
     }
 
     /// Creates or updates the handlers' jobs, and returns the delay until the next declaration.

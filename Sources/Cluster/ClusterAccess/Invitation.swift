@@ -25,12 +25,10 @@ package struct Invitation: Equatable, Sendable {
     package init(_ line: String) throws(InvitationError) {
         let word = line.split { $0.isWhitespace || $0 == "'" }.first { $0.hasPrefix(Self.scheme) }
         let parts = (word ?? "").dropFirst(Self.scheme.count).split(separator: "/").map(String.init)
-        guard (2...3).contains(parts.count), parts[1].count == 32,
-            parts[0].split(separator: ",", omittingEmptySubsequences: false).allSatisfy(
-                Self.isAddress
-            )
-        else { throw .malformed }
-        addresses = parts[0].split(separator: ",").map(String.init)
+        guard (2...3).contains(parts.count), parts[1].count == 32 else { throw .malformed }
+        let listed = parts[0].split(separator: ",", omittingEmptySubsequences: false)
+        guard listed.allSatisfy(Self.isAddress) else { throw .malformed }
+        addresses = listed.map(String.init)
         fingerprint = parts[1]
         ticket = parts.count == 3 ? try Ticket(parts[2]) : nil
     }

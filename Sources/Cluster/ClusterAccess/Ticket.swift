@@ -7,8 +7,7 @@ package import Vocabulary
 package struct Ticket: Equatable, Sendable {
     /// The role in which the bearer may join.
     package enum Role: String, Sendable {
-        case node
-        case master
+        case node, master
     }
 
     /// How a master verifies a ticket.

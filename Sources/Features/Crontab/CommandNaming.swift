@@ -131,7 +131,7 @@ struct ParsedCommand {
     }
 
     private static func words(_ text: Substring) -> [String] {
-        text.split { $0 == " " || $0 == "\t" }.prefix(wordLimit).map { word in
+        text.split(whereSeparator: \.isSpaceOrTab).prefix(wordLimit).map { word in
             word.filter { !"\"'()`{}$".contains($0) }
         }.filter { !$0.isEmpty }
     }

@@ -53,7 +53,7 @@ package struct CrontabFile: Equatable, Sendable {
             // Concatenated files have byte order marks in the middle.
             if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
             if text.last == "\r" { text.removeLast() }
-            let body = text.drop { $0 == " " || $0 == "\t" }
+            let body = text.drop(while: \.isSpaceOrTab)
             guard let first = body.first else {
                 comments.reset()
                 continue
@@ -111,9 +111,7 @@ package struct CrontabHost: Sendable {
 struct CrontabError: Error {
     let reason: String
 
-    init(_ reason: String) {
-        self.reason = reason
-    }
+    init(_ reason: String) { self.reason = reason }
 }
 
 /// Collects the comments directly above a line, which become the job's description.

@@ -55,9 +55,8 @@ extension CrontabPlan {
             throw .field("text", .relaying("\(error)"))
         }
         if let excess {
-            throw Problems.crontabs.crontabTooLarge(excess, SizeText.format(bounds.bytes)).at(
-                "#/text"
-            )
+            let size = SizeText.format(bounds.bytes)
+            throw Problems.crontabs.crontabTooLarge(excess, size).at("#/text")
         }
         self.init(file, options, zones: zones)
     }

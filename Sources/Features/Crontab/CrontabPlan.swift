@@ -133,11 +133,8 @@ package struct CrontabPlan: Sendable {
         jobs.append(Job(name: "", entry: entry, spec: spec, lineIndex: lines.count))
         let who = entry.user.map { ["runs as \($0)"] } ?? []
         let summary = Self.summary(of: entry.schedule) ?? schedule.summary
-        return .job(
-            name: "",
-            summary: summary,
-            notes: who + entry.notes + writer.notes(onOutputOf: entry)
-        )
+        let notes = who + entry.notes + writer.notes(onOutputOf: entry)
+        return .job(name: "", summary: summary, notes: notes)
     }
 
     /// Describes a schedule with `H`, whose times are unknown until the job exists; `nil` for

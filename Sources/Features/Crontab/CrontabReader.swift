@@ -174,7 +174,7 @@ struct CrontabReader {
             throw CrontabError("expected a command, but found \(word.quoted)")
         }
         var (remainder, more) = (rest, [word])
-        while CrontabTokens.isField(remainder.prefix { $0 != " " && $0 != "\t" }) {
+        while CrontabTokens.isField(remainder.prefix { !$0.isSpaceOrTab }) {
             more.append(remainder.takeWord())
         }
         let fields = schedule.fields + more
@@ -204,7 +204,7 @@ struct CrontabReader {
             isEscaped = character == "\\" && !isEscaped
         }
         var command = parts[0]
-        while let last = command.last, last == " " || last == "\t" { command.removeLast() }
+        while command.last?.isSpaceOrTab == true { command.removeLast() }
         guard parts.count > 1 else { return (command, nil) }
         var input = parts[1...].joined(separator: "\n")
         if !input.isEmpty, !input.hasSuffix("\n") { input += "\n" }

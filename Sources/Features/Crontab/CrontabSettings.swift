@@ -25,10 +25,7 @@ package struct CrontabSettings: Equatable, Sendable {
     ///
     /// Copying all preceding variables to every line would cost lines times variables.
     var forOneLine: Self {
-        guard variableCount > Self.maxVariables else { return self }
-        var settings = self
-        settings.environment = [:]
-        return settings
+        variableCount > Self.maxVariables ? modified(self) { $0.environment = [:] } : self
     }
 
     /// Parses `name = value`, allowing blanks around `=` and quotes around either side.
@@ -43,16 +40,16 @@ package struct CrontabSettings: Equatable, Sendable {
             name = rest[..<end]
             rest = rest[end...].dropFirst()
         } else {
-            name = rest.prefix { $0 != "=" && $0 != " " && $0 != "\t" }
+            name = rest.prefix { $0 != "=" && !$0.isSpaceOrTab }
             rest = rest[name.endIndex...]
         }
         guard let first = name.first, first.isLetter || first == "_",
             name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") })
         else { return nil }
-        rest = rest.drop { $0 == " " || $0 == "\t" }
+        rest = rest.drop(while: \.isSpaceOrTab)
         guard rest.first == "=" else { return nil }
-        var value = rest.dropFirst().drop { $0 == " " || $0 == "\t" }
-        while let last = value.last, last == " " || last == "\t" { value.removeLast() }
+        var value = rest.dropFirst().drop(while: \.isSpaceOrTab)
+        while value.last?.isSpaceOrTab == true { value.removeLast() }
         if let quote = value.first, quote == "\"" || quote == "'", value.count >= 2,
             value.last == quote
         {
@@ -70,13 +67,13 @@ package struct CrontabSettings: Equatable, Sendable {
                     "the shell is \(value.quoted); it must be a path that starts with /"
                 )
             }
-            shell = value.isEmpty ? nil : value
+            shell = value.nonEmpty
             return "shell of the jobs below"
         case "MAILTO": return setOwner(value) + setMailboxes(value)
         case "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING":
             return "ignored: it only affects cron's own mail"
         case "CRON_TZ":
-            zone = value.isEmpty ? nil : value
+            zone = value.nonEmpty
             return "time zone of the schedules below"
         case "LOGNAME": return "ignored: cron does not allow setting it"
         case "RANDOM_DELAY": return try setJitter(value)
@@ -147,7 +144,7 @@ package struct CrontabSettings: Equatable, Sendable {
             guard longer.utf8.count <= JobSpec.Limits.ownerBytes else { break }
             (kept, count) = (longer, count + 1)
         }
-        mailTo = kept.isEmpty ? nil : kept
+        mailTo = kept.nonEmpty
         return "owner of the jobs below: the first \(count) of \(addresses.count) addresses, since "
             + "owner is limited to \(JobSpec.Limits.ownerBytes) bytes"
     }

@@ -40,12 +40,17 @@ enum CrontabTokens {
     }
 }
 
+extension Character {
+    /// Whether cron takes the character as a separator, which other whitespace is not.
+    var isSpaceOrTab: Bool { self == " " || self == "\t" }
+}
+
 extension Substring {
     /// Removes and returns the first word, dropping the spaces and tabs around it.
     mutating func takeWord() -> Substring {
-        let start = drop { $0 == " " || $0 == "\t" }
-        let word = start.prefix { $0 != " " && $0 != "\t" }
-        self = start[word.endIndex...].drop { $0 == " " || $0 == "\t" }
+        let start = drop(while: \.isSpaceOrTab)
+        let word = start.prefix { !$0.isSpaceOrTab }
+        self = start[word.endIndex...].drop(while: \.isSpaceOrTab)
         return word
     }
 }

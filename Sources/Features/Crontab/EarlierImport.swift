@@ -45,12 +45,10 @@ package struct EarlierImport {
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }
             let schedule = listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
-            let line = CommandNaming.Line(command: command, schedule: schedule)
-            let (name, version) = (listing[.name]?.string ?? "", listing[.version]?.integer)
             return Job(
-                name: name,
-                version: version,
-                line: line,
+                name: listing[.name]?.string ?? "",
+                version: listing[.version]?.integer,
+                line: CommandNaming.Line(command: command, schedule: schedule),
                 spec: listing[.spec] ?? [:],
                 isLabelled: isLabelled
             )

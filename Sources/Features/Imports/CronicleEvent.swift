@@ -28,17 +28,15 @@ enum CronicleEvent {
             let metadata = [
                 "id", "title", "description", "username", "created", "modified", "color", "params",
             ]
-            return .object(
-                (all.first { $0["id"] == id }?.object ?? [:]).filter { !metadata.contains($0.key) }
-            )
+            let fields = all.first { $0["id"] == id }?.object ?? [:]
+            return .object(fields.filter { !metadata.contains($0.key) })
         }
         var jobs = events.map { event in
-            translate(
-                event.with([
-                    plugin: settings(of: event["plugin"], among: plugins),
-                    category: settings(of: event["category"], among: categories),
-                ])
-            )
+            let inherited = [
+                plugin: settings(of: event["plugin"], among: plugins),
+                category: settings(of: event["category"], among: categories),
+            ]
+            return translate(event.with(inherited))
         }
         // Titles need not be unique.
         for index in jobs.indices.reversed()
@@ -116,10 +114,8 @@ enum CronicleEvent {
             readRequest(&it)
             refusePlaceholders(&it)
         } else {
-            it.refuse(
-                "plugin",
-                "\(source.text("plugin").quoted) is not supported; use shellplug or urlplug"
-            )
+            let why = "\(source.text("plugin").quoted) is not supported; use shellplug or urlplug"
+            it.refuse("plugin", why)
         }
         return it.finished()
     }
@@ -214,10 +210,9 @@ enum CronicleEvent {
             let list = timing.items(name).compactMap(\.scalar).joined(separator: ",")
             return list.isEmpty ? "*" : list
         }
-        if fields[2] != "*", fields[4] != "*" { fields[4] = "+" + fields[4] }
-        return .string(
-            (fields[5] == "*" ? fields.dropLast() : ["0"] + fields).joined(separator: " ")
-        )
+        let (days, weekdays, years) = (fields[2], fields[4], fields[5])
+        if days != "*", weekdays != "*" { fields[4] = "+" + weekdays }
+        return .string((years == "*" ? fields.dropLast() : ["0"] + fields).joined(separator: " "))
     }
 
     private static func readScript(_ it: inout Translation) {
@@ -248,15 +243,13 @@ enum CronicleEvent {
     private static func variables(of it: Translation) -> MissingVariables {
         let parameters = Set((it["params"]?.object ?? [:]).keys)
             .subtracting(["script", "annotate", "json"])
-        var missing = MissingVariables()
-        missing.names = Set(
-            ["CRONICLE"] + runFields.map { "JOB_" + $0.uppercased() }
-                + parameters.map { $0.uppercased() }
+        let names = runFields.map { "JOB_" + $0 } + parameters
+        return MissingVariables(
+            names: Set(["CRONICLE"] + names.map { $0.uppercased() }),
+            unlisted: [("JOB_", "Cronicle")],
+            kept: Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys),
+            isScript: true
         )
-        missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
-        missing.isScript = true
-        missing.unlisted = [("JOB_", "Cronicle")]
-        return missing
     }
 
     /// Refuses a request that uses a placeholder, such as `[now]`, that only Cronicle fills in.

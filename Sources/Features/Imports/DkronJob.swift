@@ -93,11 +93,8 @@ package enum DkronJob {
             if it[path]?.string?.hasPrefix("0001-") == true {
                 it.markMapped(path, to: target)
             } else if schedule == nil {
-                it.markLost(
-                    [path],
-                    .timing,
-                    "start and end dates apply only to a job with a schedule"
-                )
+                let how = "start and end dates apply only to a job with a schedule"
+                it.markLost([path], .timing, how)
             } else {
                 it.map(path, as: target)
             }
@@ -125,11 +122,8 @@ package enum DkronJob {
             .object(tags.mapValues { .string(String($0.first ?? "")) })
         }
         guard !tags.isEmpty else {
-            return it.markChanged(
-                "tags",
-                .nodes,
-                "without tags it ran on every node, and now runs on one"
-            )
+            let how = "without tags it ran on every node, and now runs on one"
+            return it.markChanged("tags", .nodes, how)
         }
         switch tags.values.compactMap({ $0.dropFirst().first.flatMap { Int($0) } }).min() {
         case nil: it.set("shards", "nodes")
@@ -174,17 +168,12 @@ package enum DkronJob {
             }
             return .string(text)
         }
-        let names = (it[config + "su"]?.scalar ?? "").split(
-            separator: ":",
-            omittingEmptySubsequences: false
-        )
+        let userAndGroup = it[config + "su"]?.scalar ?? ""
+        let names = userAndGroup.split(separator: ":", omittingEmptySubsequences: false)
         it.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
         if Set(names).count > 1 {
-            it.markChanged(
-                config + "su",
-                .user,
-                "the group is ignored; the user's own groups apply"
-            )
+            let how = "the group is ignored; the user's own groups apply"
+            it.markChanged(config + "su", .user, how)
         }
     }
 

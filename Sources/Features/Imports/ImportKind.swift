@@ -154,10 +154,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
         if values.allSatisfy({ $0 != nil }) { return values.flatMap { unwrapped($0 ?? .null) } }
         do throws(DocumentError) {
             let isJSON = text.trimmed.hasPrefix("{") || text.trimmed.hasPrefix("[")
-            return try
-                (isJSON
-                ? [JSON.parse(bytes, limit: limit)] : YAML.parse(foreign: bytes, limit: limit))
-                .flatMap(unwrapped)
+            if isJSON { return unwrapped(try JSON.parse(bytes, limit: limit)) }
+            return try YAML.parse(foreign: bytes, limit: limit).flatMap(unwrapped)
         } catch { throw Untranslatable("\(error)") }
     }
 

@@ -15,16 +15,12 @@ extension ImportedJob {
         }
         do throws(FieldErrors) {
             let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
-            drop(
-                unused,
-                because: "the setting has no effect, given the job's task and how it starts"
-            )
+            let reason = "the setting has no effect, given the job's task and how it starts"
+            drop(unused, because: reason)
         } catch {
             for fieldError in error.errors {
-                let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(
-                    separator: "."
-                )
-                refuse(sourceOf: target, fieldError.detail)
+                let steps = fieldError.pointer.split(separator: "/").dropFirst(2)
+                refuse(sourceOf: steps.joined(separator: "."), fieldError.detail)
             }
         }
         for header in CredentialHeader.plaintextHeaders(in: spec) {

@@ -59,11 +59,8 @@ extension KubernetesCronJob {
         readDisruptionPolicy(&it)
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
         if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
-            it.markChanged(
-                pod + "containers",
-                .variables,
-                "the Pod reads a label that only a Kubernetes Job sets"
-            )
+            let how = "the Pod reads a label that only a Kubernetes Job sets"
+            it.markChanged(pod + "containers", .variables, how)
         }
     }
 
@@ -126,10 +123,8 @@ extension KubernetesCronJob {
         )
         it.markLost(ifOn: [pod + "hostPID"], .image, "the task sees only its own processes")
         if it[job + "completionMode"] == "Indexed" {
-            it.refuse(
-                job + "completionMode",
-                "only a Pod gets a completion index; add --cluster NAME"
-            )
+            let why = "only a Pod gets a completion index; add --cluster NAME"
+            it.refuse(job + "completionMode", why)
         }
     }
 }

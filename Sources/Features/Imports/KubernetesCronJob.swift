@@ -47,10 +47,8 @@ enum KubernetesCronJob {
             + (source.text(at: "metadata.name") ?? "")
         var it = Translation(source, title: title, name: ForeignName.slug(title))
         guard (source["kind"] ?? "CronJob") == "CronJob" else {
-            it.refuse(
-                "kind",
-                "\(source.text("kind").quoted) is not a CronJob; extract the CronJob from it"
-            )
+            let why = "\(source.text("kind").quoted) is not a CronJob; extract the CronJob from it"
+            it.refuse("kind", why)
             return it.job
         }
         guard source.allStrings.reduce(0, { $0 + $1.utf8.count }) <= byteLimit else {
@@ -98,11 +96,8 @@ enum KubernetesCronJob {
         it.map(retries: job + "backoffLimit")
         it.map(seconds: job + "activeDeadlineSeconds", as: "timeout")
         if it.job.spec["retries"] != nil {
-            it.markLost(
-                [job + "activeDeadlineSeconds"],
-                .timing,
-                "the deadline now limits each attempt, not all attempts together"
-            )
+            let how = "the deadline now limits each attempt, not all attempts together"
+            it.markLost([job + "activeDeadlineSeconds"], .timing, how)
         }
         it.markLost([job + "podFailurePolicy"], .outcome, "Rota retries every kind of failure")
         it.markMapped(job + "completionMode", to: "shards")

@@ -85,9 +85,8 @@ struct Translation {
             .prefix(Limits.labels - 1)
         map(path, as: "labels") { _ in .of(Array(kept)) }
         for label in all where !kept.contains(label.text) {
-            job.fields["\(path).\(label.key)"] = .ignored(
-                "it exceeds the limit on the size or number of labels"
-            )
+            let why = "it exceeds the limit on the size or number of labels"
+            job.fields["\(path).\(label.key)"] = .ignored(why)
         }
     }
 

@@ -93,11 +93,8 @@ package enum XXLJob {
         it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
         for path in ["jobGroup", "appname", "appName"] { it.markMapped(path, to: "executor.app") }
         if app == nil {
-            it.markChanged(
-                "jobGroup",
-                .executors,
-                "the job's app is unknown; pass --app \(group)=APPNAME"
-            )
+            let how = "the job's app is unknown; pass --app \(group)=APPNAME"
+            it.markChanged("jobGroup", .executors, how)
         }
         it.map("jobDesc", as: "description")
         it.map("author", as: "owner")
@@ -165,10 +162,8 @@ package enum XXLJob {
             it.map(seconds: path, as: SpecPath.cooldown)
             it.set(fixedDelay: it.job.spec.text(SpecPath.cooldown))
         case let other:
-            it.refuse(
-                "scheduleType",
-                "\(other.quoted) is not supported; use NONE, CRON, FIX_RATE or FIX_DELAY"
-            )
+            let why = "\(other.quoted) is not supported; use NONE, CRON, FIX_RATE or FIX_DELAY"
+            it.refuse("scheduleType", why)
         }
     }
 

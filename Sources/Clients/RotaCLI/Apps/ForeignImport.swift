@@ -40,10 +40,7 @@ struct ForeignImport: CommandHandler {
             if manifests.isEmpty {
                 session.print(format.text(of: .object(account), as: []) ?? "")
             } else {
-                code = try await ManifestCommands(session: session).apply(
-                    manifests,
-                    adding: account
-                )
+                code = try await applier.apply(manifests, adding: account)
             }
         }
         return manifests.count < plan.jobs.count ? .failed : code
@@ -73,6 +70,7 @@ struct ForeignImport: CommandHandler {
         await NodeNotice.warnIfUnknown(try SpecDocument.selector(given), session)
     }
 
+    private var applier: ManifestCommands { ManifestCommands(session: session) }
     private var kind: ImportKind { ImportKind(rawValue: given.path[2]) ?? .systemd }
 
     /// Marks jobs that the cluster would reject, say over a quota, so that the rest can be applied.
@@ -91,7 +89,7 @@ struct ForeignImport: CommandHandler {
         while let batch = batches.popLast(), let first = batch.first {
             let items = acceptedItems + batch.map { unpaused[$0].manifest }
             do throws(Failure) {
-                let plan = try await ManifestCommands(session: session).dryRun(items)
+                let plan = try await applier.dryRun(items)
                 known = Set(plan.results.filter(\.keepsTask).map(\.name))
                 acceptedItems = items
             } catch {
@@ -99,9 +97,8 @@ struct ForeignImport: CommandHandler {
                 if batch.count > 1 {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
-                    jobs[first].fields["cluster"] = .refused(
-                        error.errors.first?.detail ?? error.why ?? error.what
-                    )
+                    let reason = error.errors.first?.detail ?? error.detail
+                    jobs[first].fields["cluster"] = .refused(reason)
                 }
             }
         }

@@ -8,11 +8,9 @@ internal import Vocabulary
 
 /// Commands that back up and restore a whole cluster; only masters interpret the pages.
 struct ClusterBackup: CommandHandler {
-    static let recoveryFile = Option.text(
+    static let recoveryFile = Option.file(
         "recovery-file",
-        "FILE",
-        "The old cluster's recovery file, which decrypts the secrets",
-        from: .files
+        "The old cluster's recovery file, which decrypts the secrets"
     )
     static let secretsOnly = Option.flag(
         "secrets-only",
@@ -48,7 +46,7 @@ struct ClusterBackup: CommandHandler {
         let (object, title) = (Value.object(summary.members(file: path)), "backup/\(summary.id)")
         if path != "-" {
             session.report("\(path) holds \(summary.countsText)", object: object, as: title)
-        } else if let document = session.settings.format.text(of: object, as: [title]) {
+        } else if let document = format.text(of: object, as: [title]) {
             session.system.printError(document)
         } else {
             session.printNote("✓ the backup holds \(summary.countsText)")

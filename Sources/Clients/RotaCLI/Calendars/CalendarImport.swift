@@ -79,7 +79,7 @@ struct CalendarImport: CommandHandler {
             isWorkCalendar: isWorkCalendar,
             including: texts,
             daysOff: daysOff,
-            today: session.today
+            today: times.now.dateInUTC
         )
     }
 
@@ -94,12 +94,5 @@ struct CalendarImport: CommandHandler {
         let further = source.notes.count + source.furtherNoteCount - Self.shownNotes
         if further > 0 { session.printNote("and \(further.counted("note")) more") }
         return source
-    }
-}
-
-extension Session {
-    /// The date in UTC.
-    var today: CivilDate {
-        CivilDate(daysSinceEpoch: times.now.unixSeconds.floorDivided(by: 86_400))
     }
 }

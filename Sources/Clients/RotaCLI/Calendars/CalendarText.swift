@@ -45,10 +45,7 @@ struct YearPage {
 
     /// The dates of the year that the calendar includes.
     var dates: [CivilDate] {
-        guard let first = CivilDate(year: year, month: 1, day: 1) else { return [] }
-        let length = CivilDate.isLeap(year) ? 366 : 365
-        return (0..<Int64(length)).map { CivilDate(daysSinceEpoch: first.daysSinceEpoch + $0) }
-            .filter { days.contains($0) }
+        (1...12).flatMap(allDates).filter { days.contains($0) }
     }
 
     var text: String {
@@ -64,11 +61,15 @@ struct YearPage {
         return text
     }
 
+    private func allDates(ofMonth month: Int) -> [CivilDate] {
+        (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
+    }
+
     /// Returns the lines of one month, all of the same display width.
     private func lines(ofMonth month: Int) -> [String] {
         let name = Self.months[month - 1]
         let title = styler.apply(.bold, name) + Self.padding(after: name.count)
-        let dates = (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
+        let dates = allDates(ofMonth: month)
         var cells = Array(repeating: "  ", count: dates.first.map { ($0.weekday + 6) % 7 } ?? 0)
         for date in dates {
             let number = (date.day < 10 ? " " : "") + "\(date.day)"

@@ -12,7 +12,7 @@ struct Calendars: CommandHandler {
 
     func show() async throws(Failure) {
         let calendar = try await find()
-        let year = given.number("year") ?? session.today.year
+        let year = given.number("year") ?? times.now.dateInUTC.year
         let page = YearPage(year: year, days: try calendar.spec.days(), styler: styler)
         let shown = calendar.value.with([
             "year": .of(page.year), "days": .of(page.dates.map(\.description)),
@@ -30,8 +30,7 @@ struct Calendars: CommandHandler {
             ["date": .string("\(item.date)"), "in": .bool(item.isIn)]
         }
         switch format {
-        case .json, .jsonl, .yaml:
-            session.print(format.text(ofAll: values) ?? "")
+        case .json, .jsonl, .yaml: session.print(format.text(ofAll: values) ?? "")
         case .table, .wide, .name:
             for item in items { session.print("\(item.date)  \(item.isIn ? "in" : "out")\n") }
         }

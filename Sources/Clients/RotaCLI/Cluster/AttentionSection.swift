@@ -20,13 +20,13 @@ struct AttentionSection: CommandHandler {
 
     /// The open problems of `job` and of its app; `nil` if they cannot be read.
     func problems(ofJob job: String) async -> AttentionListView? {
-        let query = modified(AttentionQuery()) { $0.job = job }
+        let query = AttentionQuery { $0.job = job }
         do throws(Failure) {
             return try await api.get(Endpoints.attention(query: query)).content
         } catch {
             // An app's token may read its jobs, but no problems.
             guard error.code != .notAllowed else { return nil }
-            session.warn("The job's problems could not be read: \(error.why ?? error.what)")
+            session.warn("The job's problems could not be read: \(error.detail)")
             return nil
         }
     }
@@ -64,8 +64,7 @@ struct AttentionSection: CommandHandler {
                 return item
             }
             guard group[0].job == item.job else { return nil }
-            let more = group.count > 10 ? " and \(group.count - 10) more" : ""
-            let names = group.prefix(10).map(\.job).joined(separator: ", ") + more
+            let names = group.map(\.job).listed(atMost: 10)
             var folded = AttentionView()
             (folded.tenant, folded.hint) = (item.tenant, "rota incident list")
             folded.summary =
@@ -108,9 +107,7 @@ struct AttentionSection: CommandHandler {
         let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,
-            item.healthySince.map {
-                "healthy since \(times.absolute(Instant(unixSeconds: $0.unixSeconds)))"
-            },
+            item.healthySince.map { "healthy since \(times.absolute($0.toTheSecond))" },
             others.isEmpty ? nil : "also \(others)",
             item.silence.map {
                 $0.incident == nil ? "silenced by \($0.author)" : "acknowledged by \($0.author)"

@@ -26,11 +26,11 @@ struct ClusterKeys: CommandHandler {
             ListColumn(.fixed("KEY")) { Cell("\($0.head.id)", .bold) },
             ListColumn(.fixed("FINGERPRINT")) { Cell($0.head.fingerprint) },
             ListColumn(.fixed("STATE")) { key -> Cell in
-                let state = key.head.state
-                return Cell(
-                    state.text,
-                    state == .used ? .good : state == .waiting ? .warning : .dim
-                )
+                switch key.head.state.known {
+                case .used: Cell(key.head.state.text, .good)
+                case .waiting: Cell(key.head.state.text, .warning)
+                default: Cell(key.head.state.text, .dim)
+                }
             },
             ListColumn(.fixed("ADDED")) { $0.added.map(times.iso) },
             ListColumn(.optional("BY")) { $0.author },
@@ -55,8 +55,7 @@ struct ClusterKeys: CommandHandler {
     }
 
     func add() async throws(Failure) {
-        var body = KeyRequest()
-        body.excluded = given.texts("forget").map { NodeName($0) }
+        let body = KeyRequest { $0.excluded = given.texts("forget").map(NodeName.init) }
         let key = try await api.change(Endpoints.addKey(body: body)).response
         let id = key.head.id
         let lacking = try await waitForKey(for: id)

@@ -145,10 +145,7 @@ struct Contexts: CommandHandler {
         var visible = context
         visible.token = nil
         visible.urls = context.shownURLs
-        var members = visible.value.object ?? [:]
-        members["kind"] = "context"
-        members["name"] = .string(name)
-        members["signs_in"] = .bool(context.token != nil || context.tokenFile != nil)
-        return .object(members)
+        let signsIn = Value.bool(context.token != nil || context.tokenFile != nil)
+        return visible.value.with(["kind": "context", "name": .string(name), "signs_in": signsIn])
     }
 }

@@ -61,14 +61,15 @@ struct Doctor: CommandHandler {
                 [$0.check.text, $0.detail, $0.fix].map(\.sanitized)
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+                let (check, detail, fix) = (words[0], words[1], words[2])
                 let names = group.map { $0.member.sanitized }.filter { !$0.isEmpty }
                 let isBrief = status == .ok && names.count > 3 && format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
                     styler.apply(status.style, status.word.rightPadded(to: 6))
-                    + words[0].rightPadded(to: 13)
-                lines.append(head + words[1] + (who.isEmpty ? "" : styler.apply(.dim, " (\(who))")))
-                if !words[2].isEmpty { lines.append("".rightPadded(to: 19) + "Try: " + words[2]) }
+                    + check.rightPadded(to: 13)
+                lines.append(head + detail + (who.isEmpty ? "" : styler.apply(.dim, " (\(who))")))
+                if !fix.isEmpty { lines.append("".rightPadded(to: 19) + "Try: " + fix) }
             }
             counts.append("\(groups.count) \(status.word)")
         }

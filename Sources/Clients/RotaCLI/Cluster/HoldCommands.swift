@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Holds and releases the whole cluster.
 struct HoldCommands: CommandHandler {
-    static let reason = Option.text("reason", "TEXT", "Why; the status shows it to all tenants")
+    static let reason = Option.reason("Why; the status shows it to all tenants")
 
     let session: Session
 

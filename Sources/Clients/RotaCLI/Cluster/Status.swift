@@ -12,8 +12,7 @@ struct Status: CommandHandler {
 
     func show() async throws(Failure) {
         let cluster = try await api.get(Endpoints.cluster())
-        let context =
-            session.settings.contextName ?? session.settings.cluster.shownURLs.first
+        let context = session.settings.contextName ?? session.settings.cluster.shownURLs.first
         let title = "cluster/\(context ?? "")"
         if session.printDocument(cluster.value, as: [title]) { return }
         session.printWrapped(headline(cluster.content), indent: 2)
@@ -37,16 +36,13 @@ struct Status: CommandHandler {
     }
 
     private func headline(_ cluster: ClusterView) -> String {
-        let settings = session.settings
+        let context = session.settings.cluster
         let incidentCount = cluster.attention.count
-        let location = [settings.cluster.tenant, settings.cluster.shownURLs.first]
-            .compactMap { $0 }
+        let location = [context.tenant, context.shownURLs.first].compactMap(\.self)
         let hasTenant = api.missingTenantNote == nil
         let isHealthy = incidentCount == 0 && cluster.otherTenants.isEmpty
-        var health =
-            isHealthy
-            ? "all is well"
-            : incidentCount == 0 ? "other tenants need attention" : incidentCountText(incidentCount)
+        var health = isHealthy ? "all is well" : "other tenants need attention"
+        if incidentCount > 0 { health = incidentCountText(incidentCount) }
         if !hasTenant { health = "no such tenant" }
         let busiest = cluster.busiestJobs.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
             .map { "\($1) of \($0)" }.joined(separator: ", ")
@@ -56,9 +52,9 @@ struct Status: CommandHandler {
             "\(cluster.running) running" + (busiest.isEmpty ? "" : " (\(busiest))"),
         ]
         let isAllGood = cluster.aliveNodes == cluster.allNodes && isHealthy && hasTenant
-        return settings.styler.apply(.bold, location.joined(separator: " @ ").sanitized) + "    "
+        return styler.apply(.bold, location.joined(separator: " @ ").sanitized) + "    "
             + facts.joined(separator: " · ").sanitized + " · "
-            + settings.styler.apply(isAllGood ? .good : .warning, health) + "\n"
+            + styler.apply(isAllGood ? .good : .warning, health) + "\n"
     }
 
     private func incidentCountText(_ count: Int) -> String {

@@ -30,9 +30,7 @@ struct CrontabImport: CommandHandler {
             changes.results = try await CrontabRequests(session: session).dryRun(&plan)
         }
         printPlan(plan)
-        if format.isForPeople, session.settings.verbosity != .quiet {
-            session.printWrapped(changes.text(styler), indent: 6)
-        }
+        if session.settings.describesWork { session.printPlan(changes) }
         guard !plan.jobs.isEmpty else { return session.printNote("There is nothing to import.") }
         let target = await ifAvailable { try await ForeignImport(session: session).target() }
         let defaults = (target?.defaults ?? [:]).keys.filter {
@@ -157,7 +155,7 @@ struct CrontabImport: CommandHandler {
 
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
     private func printPlan(_ plan: CrontabPlan) {
-        guard format.isForPeople, session.settings.verbosity != .quiet else {
+        guard session.settings.describesWork else {
             return session.system.printError(plan.refusals)
         }
         session.print(plan.text(styler: styler) + plan.remarks)

@@ -121,9 +121,8 @@ actor DevMembers {
 
     private func failure(of member: DevPlan.Member) -> Failure {
         let path = plan.logFile(of: member)
-        let lines = (ifAvailable { try FileStore.read(path) } ?? []).split(
-            separator: UInt8(ascii: "\n")
-        )
+        let log = ifAvailable { try FileStore.read(path) } ?? []
+        let lines = log.split(separator: UInt8(ascii: "\n"))
         return Failure(
             "\(member.name) has not become ready",
             why: String(decoding: lines.last ?? [], as: UTF8.self).sanitized,

@@ -103,9 +103,8 @@ struct GraphRenderer {
                 guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
                     continue
                 }
-                let (start, dashes) = (
-                    from.x + width, outcome == Self.defaultOutcome ? "none" : "4"
-                )
+                let start = from.x + width
+                let dashes = outcome == Self.defaultOutcome ? "none" : "4"
                 edges += """
                     <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
                     \(x - 35) \(y + 22) \(x) \(y + 22)" \

@@ -56,8 +56,8 @@ struct JobStats: CommandHandler {
         let failures: [Int64?] = days.map { $0.failures > 0 ? $0.failures : nil }
         facts.add("failures", sparkline(failures, \.description))
         if let last = stats.edits.last {
-            let edited = Set(stats.edits.map { $0.at.unixSeconds.floorDivided(by: 86_400) })
-            let ticks = days.map { edited.contains($0.day.daysSinceEpoch) ? "^" : "·" }.joined()
+            let edited = Set(stats.edits.map(\.at.dateInUTC))
+            let ticks = days.map { edited.contains($0.day) ? "^" : "·" }.joined()
             facts.add("edits", "\(ticks)  last: version \(last.version) by \(last.author)")
         }
         return facts

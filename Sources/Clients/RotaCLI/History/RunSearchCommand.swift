@@ -46,7 +46,7 @@ struct RunSearchCommand: CommandHandler {
             // Stop if the cursor does not advance, to avoid an endless loop.
             all.next = page.next == all.next ? nil : page.next
         } while all.next != nil && all.items.count < limit
-        if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
+        if isOneDocument { session.printDocument(all.value, as: []) }
         let rest = all.next == nil ? "" : " To search older runs, raise --limit."
         session.printNote("\(progressText(of: all)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {

@@ -58,7 +58,7 @@ struct ScheduledTimes: CommandHandler {
             return try await api.get(Endpoints.jobHistory(job, query: HistoryQuery())).content
         } catch {
             guard error.code != .notFound else { return nil }
-            session.warn("The job's history could not be read: \(error.why ?? error.what)")
+            session.warn("The job's history could not be read: \(error.detail)")
             return JobHistoryView()
         }
     }

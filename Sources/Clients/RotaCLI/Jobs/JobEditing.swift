@@ -1,4 +1,4 @@
-// Adds and deletes jobs, which need more handling than other objects.
+// Adds, renames and deletes jobs, which need more handling than other objects.
 
 internal import API
 internal import CommandTable
@@ -8,6 +8,7 @@ internal import Vocabulary
 
 /// Commands that change jobs.
 struct JobEditing: CommandHandler {
+    static let newName = Argument("NEW", "The job's new name")
     private static let noun = ObjectNoun(.job)
 
     let session: Session
@@ -102,24 +103,28 @@ struct JobEditing: CommandHandler {
         return !text.contains("TZ=") && !cron.trimmed.hasPrefix("@every")
     }
 
+    func rename() async throws(Failure) {
+        let old = given.job
+        let request = RenameRequest { $0.name = given.value(Self.newName) }
+        let change = try await api.change(Endpoints.renameJob(old, body: request))
+        session.report("job/\(request.name)", "renamed from \(old)", change)
+    }
+
     /// Deletes the selected jobs after confirmation, each before the jobs that it depends on.
     func remove() async throws(Failure) {
         let jobs = try await Self.noun.objects(calledBy: given.values(Self.noun.names), session)
         let names = jobs.map(\.name)
-        let confirmed = Dictionary(uniqueKeysWithValues: jobs.map { ($0.name, $0.object.content) })
-        let after = confirmed.mapValues { DeletionOrder.dependencies(by: SpecTree($0.spec)) }
+        let byName = Dictionary(uniqueKeysWithValues: jobs)
+        let after = byName.mapValues { DeletionOrder.dependencies(by: SpecTree($0.spec)) }
         let dependencies = Set(after.values.joined())
         for (name, job) in jobs {
             let spec = JobSpec(lenient: job.content.spec)
             if spec.timers != nil { try await Timers(session: session).warnOfDeleting(name) }
             guard spec.isOutbox else { continue }
-            session.printWarnings(
-                [Reasons.warnings.outboxLeftUndrained().text],
-                about: "job/\(name)"
-            )
+            let warning = Reasons.warnings.outboxLeftUndrained()
+            session.printWarnings([warning.text], about: "job/\(name)")
         }
         try session.confirm("Delete \(Self.noun.titles(names))")
-        let byName = Dictionary(uniqueKeysWithValues: jobs)
         let ordered = DeletionOrder.of(names, after: after).compactMap { name in
             byName[name].map { (name, $0) }
         }

@@ -85,11 +85,10 @@ struct PauseCommands: CommandHandler {
         body.reason = given.text(Self.onlyReason)
         body.cancelsPlanned = given.has(Self.planned)
         let isContinuing = given.has(Self.continuing)
-        let printsOutcome = format.isForPeople && session.settings.verbosity != .quiet
         var before: [String: JobView] = [:]
         func request(_ name: String, _ query: DryRunQuery) async -> EndpointRequest<JobView> {
             // The response does not say whether the job was paused, so read the job first.
-            if printsOutcome {
+            if session.settings.describesWork {
                 before[name] = await ifAvailable { try await session.job(name).content }
             }
             return Endpoints.resumeJob(name, query: query, body: body)
@@ -171,10 +170,8 @@ struct PauseCommands: CommandHandler {
                 try await continueChain(with: time, from: job)
                 done += 1
             } catch  where error.code == .conflict {
-                session.warn(
-                    "The chain for \(times.iso(time)) was not continued. \(error.why ?? error.what)"
-                        .sanitized
-                )
+                let warning = "The chain for \(times.iso(time)) was not continued. \(error.detail)"
+                session.warn(warning.sanitized)
                 _ = await adviseIfOvertaken(time, at: job)
                 failure = error
             }
@@ -266,18 +263,15 @@ struct PauseCommands: CommandHandler {
         var previews: [Encoded<JobView>] = []
         if names.count > 1 {
             try await batch.checkAll { name throws(Failure) in
-                previews.append(
-                    try await api.change(request(name, DryRunQuery(isDryRun: true))).response
-                )
+                let preview = try await api.change(request(name, DryRunQuery(isDryRun: true)))
+                previews.append(preview.response)
             }
         }
         if let edit, let together = try await batch.commit(edit) {
             for preview in previews {
                 let document = await batch.document(after: preview.value)
-                add(
-                    preview.content,
-                    Changed(response: Encoded(reading: document), revision: together.revision)
-                )
+                let job = Encoded<JobView>(reading: document)
+                add(preview.content, Changed(response: job, revision: together.revision))
             }
             return jobs
         }

@@ -115,7 +115,7 @@ enum SpecDocument {
         // Keep the input unchanged if it is already valid schedule syntax.
         if isSchedule("@at \(time)", session) { return "@at \(time)" }
         let instant = try session.time(once, in: session.invocation.text(zoneOption))
-        return instant.map { "@at \(Instant(unixSeconds: $0.unixSeconds))" }
+        return instant.map { "@at \($0.toTheSecond)" }
     }
 
     static func isSchedule(_ text: String, _ session: Session) -> Bool {

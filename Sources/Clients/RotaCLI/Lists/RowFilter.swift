@@ -48,9 +48,8 @@ struct RowFilter {
         guard !key.isEmpty, rest.hasPrefix(":") else {
             return { $0.contains { $0.text.lowercased().contains(key + rest) } }
         }
-        guard
-            let index = columns.firstIndex(where: { $0.key == key || $0.key == Self.renamed[key] })
-        else {
+        let index = columns.firstIndex { $0.key == key || $0.key == Self.renamed[key] }
+        guard let index else {
             let keys = columns.filter { !$0.key.isEmpty }.map { "\($0.key):" }
             throw Self.invalidTerm("\(key):", keys)
         }

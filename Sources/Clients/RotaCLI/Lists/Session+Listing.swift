@@ -25,7 +25,7 @@ extension Session {
         let wanted = all.filter(try filter(over: table) ?? { _ in true })
         let items = Array(wanted.prefix(invocation.number(RotaTable.limit) ?? .max))
         if settings.format == .name {
-            print(items.map { title($0).sanitized + "\n" }.joined())
+            printDocument(.null, as: items.map(title))
         } else if let text = settings.format.text(ofAll: items.map(value)) {
             print(text)
         } else if items.isEmpty {

@@ -17,10 +17,7 @@ struct LogReading: CommandHandler {
 
     func logs() async throws(Failure) {
         let id = given.run
-        if format == .name {
-            session.print("run/\(id)\n")
-            return
-        }
+        if format == .name { return session.print("run/\(id)\n") }
         if let text = given.text("grep") { return try await search(text, in: id) }
         let lines = given.number("lines")
         let writer = LogWriter(session, tailLimit: lines, LogForm(format))

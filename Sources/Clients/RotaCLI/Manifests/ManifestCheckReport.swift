@@ -20,7 +20,7 @@ struct ManifestCheckReport {
 
         var value: Value {
             .sparse([
-                "file": .of(file), "document": document.map { .of($0) } ?? .null,
+                "file": .of(file), "document": .of(document),
                 "object": .of(title), "pointer": .string(pointer), "detail": .string(detail),
             ])
         }

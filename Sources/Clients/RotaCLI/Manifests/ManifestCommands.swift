@@ -36,7 +36,7 @@ struct ManifestCommands: CommandHandler {
         let query = try ApplyQuery(given)
         let plan = try await dryRun(items, pruning: query)
         if given.flag("plan") { return show(plan) }
-        if format.isForPeople { session.printWrapped(plan.content.text(styler), indent: 6) }
+        if format.isForPeople { session.printPlan(plan.content) }
         plan.content.printWarnings(session)
         let count = plan.content.changed.count
         guard count > 0 else {
@@ -93,8 +93,7 @@ struct ManifestCommands: CommandHandler {
         pruning query: ApplyQuery = ApplyQuery()
     ) async throws(Failure) -> Encoded<AppliedView> {
         if let refusal = ApplySize.refusal(of: items) { throw refusal }
-        var query = query
-        query.dryRun.isDryRun = true
+        let query = modified(query) { $0.dryRun.isDryRun = true }
         let plan = try await session.apply(items, query: query).response
         // Release 0.1.0 ignores unknown parameters, and would prune the jobs of all sets.
         guard plan.content.applySet == query.marking.applySet else {
@@ -109,9 +108,7 @@ struct ManifestCommands: CommandHandler {
     /// Prints a plan, and returns exit code 1 if anything would change or 0 otherwise.
     private func show(_ plan: Encoded<AppliedView>) -> ExitCode {
         let changed = plan.content.changed
-        if !session.printDocument(plan.value, as: changed) {
-            session.printWrapped(plan.content.text(styler), indent: 6)
-        }
+        if !session.printDocument(plan.value, as: changed) { session.printPlan(plan.content) }
         plan.content.printWarnings(session)
         session.printPreviews(in: plan.content)
         return changed.isEmpty ? .done : .failed

@@ -45,8 +45,7 @@ struct ManifestExport {
         }
         let written = export.manifests.map(\.encoded)
         if let folder = session.invocation.text("split") {
-            try export.write(ApplySize.batches(of: written), into: folder)
-            return
+            return try export.write(ApplySize.batches(of: written), into: folder)
         }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
         session.print(format.text(ofAll: written) ?? "")

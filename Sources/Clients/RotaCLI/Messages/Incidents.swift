@@ -119,12 +119,10 @@ struct Incidents: CommandHandler {
             facts.add("alert for", "\(listener.summary), \(times.inFull(listener.since))")
         }
         for listener in incident.unnotified { facts.add("alert for", listener.summary) }
-        let isClusterOutage = [Incident.nodesSubject, Incident.storeSubject].contains(
-            incident.subject
-        )
+        let outages = [Incident.nodesSubject, Incident.storeSubject]
         if !incident.notified.isEmpty {
             facts.add("delivery", "rota message list")
-        } else if incident.unnotified.isEmpty, !isClusterOutage {
+        } else if incident.unnotified.isEmpty, !outages.contains(incident.subject) {
             facts.add("alert for", Cell("nobody", .warning))
         }
         return facts

@@ -138,10 +138,8 @@ struct MessageCommands: CommandHandler {
 extension String {
     /// Returns the string with each line prefixed by `prefix` and sanitized for a terminal.
     func lines(prefixedBy prefix: String) -> String {
-        isEmpty
-            ? ""
-            : split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map {
-                prefix + String($0).sanitized + "\n"
-            }.joined()
+        guard !isEmpty else { return "" }
+        let lines = split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        return lines.map { prefix + String($0).sanitized + "\n" }.joined()
     }
 }

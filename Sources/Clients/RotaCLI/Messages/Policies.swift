@@ -32,10 +32,9 @@ extension PolicySpec: CommandCustomizingSpec {
         let simulation = try await session.api.get(Endpoints.simulatePolicies(query: query))
         let none = "0 messages would have been sent."
         session.print(simulation.items, as: { "channel/\($0.channel)" }, ifEmpty: none) { all in
-            let rows = all.map { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
-            return TextTable(
+            TextTable(
                 [.fixed("CHANNEL"), .fixed("ALERTS"), .elastic("MESSAGES")],
-                texts: rows
+                texts: all.map { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
             )
         }
         let runs = simulation.runs.counted("run")

@@ -101,11 +101,11 @@ struct Silences: CommandHandler {
         let needsIncidents = silences.contains { $0.incident != nil }
         let incidents = needsIncidents ? try await api.list(Endpoints.incidents()) : []
         let subjects = Dictionary(incidents.map { ($0.id, $0.subject) }) { first, _ in first }
-        let beginning = ListColumn<SilenceView>(.fixed("FROM")) { $0.start.map(time) }
         return [
             ListColumn(.fixed("SILENCE")) { $0.id },
             ListColumn(.fixed("SUBJECT")) { $0.subject ?? $0.incident.flatMap { subjects[$0] } },
-            ListColumn(.fixed("INCIDENT")) { $0.incident }, beginning,
+            ListColumn(.fixed("INCIDENT")) { $0.incident },
+            ListColumn(.fixed("FROM")) { $0.start.map(time) },
             ListColumn(.fixed("UNTIL")) { time($0.until) }, ListColumn(.fixed("BY")) { $0.author },
             ListColumn(.elastic("REASON")) { $0.reason },
         ]

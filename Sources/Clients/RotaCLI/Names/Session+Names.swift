@@ -16,11 +16,8 @@ extension Session {
                     try await bareName(given.word, of: .job)
                 } else { try await bareName(given.word, of: noun) }
         }
-        var session = self
-        session.invocation = invocation.mappingNames(in: RotaTable.table) {
-            resolved[$0] ?? $0.word
-        }
-        return session
+        let renamed = invocation.mappingNames(in: RotaTable.table) { resolved[$0] ?? $0.word }
+        return modified(self) { $0.invocation = renamed }
     }
 
     /// Returns `word` without the kind prefix that `-o name` adds, as in `job/etl/orders`.
@@ -69,13 +66,11 @@ extension Session {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word
             guard words.count == 1 || message.contains(name.lowercased()) else { continue }
             let alike = String(name.prefix(3))
-            guard
-                let names = await ifAvailable({
-                    try await noun.names(with: alike, limit: PageLimits.items, self)
-                }),
-                !names.contains(where: { $0.word == name })
-            else { continue }
-            if let near = name.nearest(among: names.map(\.word)) {
+            let names = await ifAvailable {
+                try await noun.names(with: alike, limit: PageLimits.items, self).map(\.word)
+            }
+            guard let names, !names.contains(name) else { continue }
+            if let near = name.nearest(among: names) {
                 return failure.withHint("\(Self.suggestionPrefix) \(near.sanitized)?")
             }
             if failure.next == nil { return failure.withHint(noun.listCommand) }

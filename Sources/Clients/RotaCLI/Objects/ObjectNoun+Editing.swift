@@ -123,11 +123,8 @@ extension ObjectNoun {
             let own = kind == .job ? session.resolvingTimes(in: patch, of: object.spec) : patch
             seen[name] = (object, patching.completing(own, by: edits, of: object.spec))
         }
-        try await self.patch(
-            ObjectBatch(noun: self, names: objects.map(\.name), session: session),
-            seen,
-            typed: patch
-        )
+        let batch = ObjectBatch(noun: self, names: objects.map(\.name), session: session)
+        try await self.patch(batch, seen, typed: patch)
         for (name, object) in objects where kind == .job {
             session.warnOfDisplayZone(in: seen[name]?.patch ?? patch, of: object.spec, named: name)
         }
@@ -157,11 +154,8 @@ extension ObjectNoun {
         defer { report.finish() }
         if let together {
             for preview in previews {
-                report.add(
-                    "",
-                    object: await batch.document(after: preview),
-                    as: title(preview.text("name"))
-                )
+                let document = await batch.document(after: preview)
+                report.add("", object: document, as: title(preview.text("name")))
             }
             return printDifference(together, seen.mapValues(\.object), session)
         }
@@ -185,8 +179,8 @@ extension ObjectNoun {
         _ session: Session
     ) {
         var applied = change.response.content
-        if session.settings.format.isForPeople, session.settings.verbosity != .quiet {
-            session.printWrapped(applied.text(session.settings.styler), indent: 6)
+        if session.settings.describesWork {
+            session.printPlan(applied)
             session.report("\(applied.changed.count) changed", change, as: [])
         }
         for (index, result) in applied.results.enumerated() where kind == .job {
@@ -213,6 +207,8 @@ extension ObjectNoun {
     }
 
     /// Deletes all of `objects` or none; `used` names those that an earlier one of them uses.
+    ///
+    /// Call this only after confirmation: an older master may delete even in a dry run.
     func delete(
         _ objects: [(name: String, object: Object)],
         used: Set<String> = [],
@@ -227,41 +223,26 @@ extension ObjectNoun {
         }
         if let together {
             for name in batch.names {
-                let deleted = modified(DeletedView(name: name)) {
-                    $0.revision = together.response.revision
-                }
-                report.add(
-                    "\(title(name)) deleted",
-                    revision: together.revision,
-                    object: deleted.value,
-                    as: title(name)
-                )
+                var deleted = DeletedView(name: name)
+                deleted.revision = together.response.revision
+                let change = Changed(response: Encoded(deleted), revision: together.revision)
+                report.add(title(name), "deleted", change)
             }
             return
         }
+        let endpoints = Endpoints.objects(of: kind)
         try await batch.oneByOne { name throws(Failure) in
             // Its dry run would fail until the others are deleted.
             guard let object = seen[name], !used.contains(name) else { return }
-            try await dryRunDelete(name, version: object.head.version, session)
+            let dryRun = endpoints.delete(name, query: DryRunQuery(isDryRun: true))
+            _ = try await session.api.change(dryRun, ifVersion: object.head.version)
         } changing: { name throws(Failure) in
             guard let former = seen[name] else { return }
             let object = used.contains(name) ? try await refreshed(name, former, session) : former
-            let deletion = Endpoints.objects(of: kind).delete(name)
+            let deletion = endpoints.delete(name)
             let change = try await session.api.change(deletion, ifVersion: object.head.version)
             report.add(title(name), "deleted", change)
         }
-    }
-
-    /// Does a dry run of deleting the object, and throws if the deletion would fail.
-    ///
-    /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
-    private func dryRunDelete(
-        _ name: String,
-        version: Int64,
-        _ session: Session
-    ) async throws(Failure) {
-        let dryRun = Endpoints.objects(of: kind).delete(name, query: DryRunQuery(isDryRun: true))
-        _ = try await session.api.change(dryRun, ifVersion: version)
     }
 
     /// The first example in the help of `verb`.

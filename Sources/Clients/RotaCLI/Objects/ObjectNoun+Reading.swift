@@ -17,12 +17,8 @@ extension ObjectNoun {
         let isFiltered = session.invocation.has(RowFilter.option)
         let limit = isFiltered ? nil : session.invocation.number(RotaTable.limit)
         let all = try await session.api.objects(of: kind, limit: limit ?? .max)
-        let objects = try session.list(
-            all,
-            value: \.value,
-            as: \.head.title,
-            ifEmpty: emptyListMessage
-        ) {
+        let none = emptyListMessage
+        let objects = try session.list(all, value: \.value, as: \.head.title, ifEmpty: none) {
             TextTable(columns, of: $0)
         }
         for object in objects {

@@ -33,7 +33,6 @@ struct ObjectNoun: Sendable {
     var example: (name: String, fields: [String])
     /// Kind-specific verbs, each of which replaces any common verb of the same name.
     var ownVerbs: [Verb] = []
-    var omittedVerbs: Set<CommonVerb> = []
     /// The options that select objects, in addition to names and patterns.
     var selectors: [Option] = []
     /// A hook that prints notes on one object, after `show` or `list`.
@@ -61,7 +60,7 @@ struct ObjectNoun: Sendable {
 
     /// All commands of the kind, with the common ones first.
     var verbs: [Verb] {
-        let common = CommonVerb.allCases.filter { !omittedVerbs.contains($0) }.map { verb in
+        let common = CommonVerb.allCases.map { verb in
             ownVerbs.first { $0.command.path == [word, verb.rawValue] } ?? self.verb(verb)
         }
         return common + ownVerbs.filter { own in !common.contains { $0.command == own.command } }

@@ -35,10 +35,8 @@ struct ObjectWriter {
         let dryRun = DryRunQuery(isDryRun: true)
         guard kind == .job else {
             let manifest = Manifest(.object(kind), name: name, spec: seen.spec.patched(by: patch))
-            _ = try await session.apply(
-                [manifest.encoded],
-                query: ApplyQuery { $0.dryRun = dryRun }
-            )
+            let query = ApplyQuery { $0.dryRun = dryRun }
+            _ = try await session.apply([manifest.encoded], query: query)
             return seen.value.patched(by: ["status": .null])
         }
         let request = Endpoints.patchJob(name, query: dryRun, body: SpecRequest(SpecTree(patch)))

@@ -131,8 +131,8 @@ extension SecretSpec: CommandCustomizingSpec {
         let isTyped = terminal.isTerminal(.input)
         let bytes: [UInt8]
         if isTyped {
-            terminal.write(Array("Value of \(secret) (not shown): ".utf8), to: .errors)
-            defer { terminal.write(Array("\n".utf8), to: .errors) }
+            session.system.printError("Value of \(secret) (not shown): ")
+            defer { session.system.printError("\n") }
             bytes = try Failure.wrapping { try terminal.readHidden() }
         } else {
             bytes = try session.system.input("-")

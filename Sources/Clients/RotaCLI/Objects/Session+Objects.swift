@@ -62,6 +62,9 @@ extension Session {
         report(message, object: item.value, as: item.content.title)
     }
 
+    /// Prints one line for each object that `plan` changes.
+    func printPlan(_ plan: AppliedView) { printWrapped(plan.text(settings.styler), indent: 6) }
+
     func write(_ text: String, to path: String) throws(Failure) {
         try Failure.wrapping { try system.files.write(path, Array(text.utf8), mode: 0o600) }
     }

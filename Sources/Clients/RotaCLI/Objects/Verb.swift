@@ -22,10 +22,7 @@ extension Command {
     func handled<Handler: CommandHandler>(
         by method: @escaping @Sendable (Handler) -> () async throws(Failure) -> Void
     ) -> Verb {
-        Verb(command: self) { session async throws(Failure) in
-            try await method(Handler(session: session))()
-            return .done
-        }
+        handled { session async throws(Failure) in try await method(Handler(session: session))() }
     }
 
     func handled<Handler: CommandHandler>(

@@ -59,8 +59,7 @@ struct Audit: CommandHandler {
 
     /// Prints the entries oldest first, like a log.
     private func print(_ entries: [Encoded<AuditEntryView>]) {
-        let isLines = session.settings.format == .json && given.has(Self.follow)
-        let format = isLines ? .jsonl : session.settings.format
+        let format = format == .json && given.has(Self.follow) ? .jsonl : format
         if let text = format.text(ofAll: entries.reversed(), as: { "audit/\($0.id)" }) {
             return session.print(text)
         }

@@ -117,11 +117,8 @@ struct Logins: CommandHandler {
                 && context.token.map { PersonalToken($0) != nil } ?? true
         }
         let own = String(token.user.prefix { $0 != "@" && $0 != "+" })
-        guard
-            let name = [session.settings.contextName, own].compactMap(\.self).first(
-                where: isReplaceable
-            )
-        else {
+        let candidates = [session.settings.contextName, own].compactMap(\.self)
+        guard let name = candidates.first(where: isReplaceable) else {
             let name = file.add(cluster, like: own)
             try file.write(in: session.system)
             return (name, nil)
@@ -137,9 +134,7 @@ struct Logins: CommandHandler {
     private func client(with token: PersonalToken) throws(Failure) -> APIClient {
         var cluster = session.settings.cluster
         (cluster.token, cluster.tokenFile, cluster.tenant) = (token.text, nil, nil)
-        return APIClient(
-            settings: try Settings(reaching: cluster, in: session.system),
-            system: session.system
-        )
+        let settings = try Settings(reaching: cluster, in: session.system)
+        return APIClient(settings: settings, system: session.system)
     }
 }

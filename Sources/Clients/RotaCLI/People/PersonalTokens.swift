@@ -45,11 +45,8 @@ struct PersonalTokens: CommandHandler {
 
     func remove() async throws(Failure) {
         let id = given.value(Tokens.id)
-        guard
-            let token = try await all().first(where: {
-                [$0.id, TokenScope.id(of: $0.id)].contains(id)
-            })
-        else {
+        let token = try await all().first { [$0.id, TokenScope.id(of: $0.id)].contains(id) }
+        guard let token else {
             throw Failure(
                 .notFound,
                 "You have no personal token \(id.quoted)",

@@ -21,11 +21,10 @@ struct Tenants: CommandHandler {
         var name = given.argument("TENANT")
         if name == nil { name = try await api.get(Endpoints.whoami()).tenant }
         let tenant = try await api.get(Endpoints.tenant(name ?? ""))
-        if !session.printDocument(tenant.value, as: [tenant.title]) {
-            session.print(TextTable(columns(for: [tenant]), of: [tenant.content]))
-            if let defaults = tenant.defaults, defaults != [:] {
-                session.print("\n" + Wire.yaml([TenantSpec.name(of: \.defaults): defaults]))
-            }
+        if session.printDocument(tenant.value, as: [tenant.title]) { return }
+        session.print(TextTable(columns(for: [tenant]), of: [tenant.content]))
+        if let defaults = tenant.defaults, defaults != [:] {
+            session.print("\n" + Wire.yaml([TenantSpec.name(of: \.defaults): defaults]))
         }
     }
 
@@ -80,9 +79,8 @@ struct Tenants: CommandHandler {
 
     /// Lists the object kinds in the ownership categories `owners`, as in `jobs, calendars`.
     static func plurals(of owners: ObjectKind.Owner...) -> String {
-        ObjectKind.allCases.filter { owners.contains($0.owner) }.map(\.plural).joined(
-            separator: ", "
-        )
+        let kinds = ObjectKind.allCases.filter { owners.contains($0.owner) }
+        return kinds.map(\.plural).joined(separator: ", ")
     }
 
     private func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {

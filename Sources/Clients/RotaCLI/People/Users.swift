@@ -104,8 +104,7 @@ struct Users: CommandHandler {
             session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
             return
         }
-        let change = "\(title) is \(user.rights.summary)"
-        session.report(change, object: user.value, as: title)
+        session.report("\(title) is \(user.rights.summary)", object: user.value, as: title)
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return }
         session.printNote(

@@ -36,16 +36,13 @@ struct KillCommands: CommandHandler {
         }
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id) }
         guard !given.flag("graph") else { return try await killChain(of: id) }
-        var run = try await api.get(Endpoints.run(RunID(id)))
-        // A successor is a later run that has taken over this run's Kubernetes Pod.
-        while let next = run.successor { run = try await api.get(Endpoints.run(next)) }
+        let run = try await lastSuccessor(of: id)
         guard isOpen(run.content) else {
             if UnconfirmedEndWarning(run.content) == nil {
                 session.printNote("run \(id) has ended already: \(run.state.text.sanitized)")
             }
             session.printDocument(run.value, as: [run.title])
-            try warnIfUnconfirmed(of: run)
-            return
+            return try warnIfUnconfirmed(of: run)
         }
         let ordered = try await requestKill(of: run.content)
         if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
@@ -57,8 +54,7 @@ struct KillCommands: CommandHandler {
         }
         guard given.flag("wait") else {
             session.report("kill requested for run \(id)", object: ordered.value, as: "run/\(id)")
-            try warnIfUnconfirmed(of: ordered)
-            return
+            return try warnIfUnconfirmed(of: ordered)
         }
         let deadline = session.deadline()
         var ended = try await starts.waitForEnd(of: RunID(id), deadline)
@@ -67,12 +63,8 @@ struct KillCommands: CommandHandler {
             session.printDocument(ended.value, as: [ended.title])
             throw unconfirmed.failure()
         }
-        let exit = ended.exit == nil ? "" : ", \(ended.exitText)"
-        session.report(
-            "run \(id) has ended: \(ended.state.text)\(exit)",
-            object: ended.value,
-            as: "run/\(id)"
-        )
+        let summary = "run \(id) has ended: \(ended.endText)"
+        session.report(summary, object: ended.value, as: "run/\(id)")
     }
 
     /// Kills the runs that `words` name, or all that are active in the jobs that they select.
@@ -93,8 +85,7 @@ struct KillCommands: CommandHandler {
                 throw .usage("\(start) is a pending start. Cancel it alone: rota kill \(start)")
             }
             for id in words.withoutDuplicates {
-                var run = try await api.get(Endpoints.run(RunID(id)))
-                while let next = run.successor { run = try await api.get(Endpoints.run(next)) }
+                let run = try await lastSuccessor(of: id)
                 if isOpen(run.content) { runs.append(run) }
                 jobs.append(run.job)
             }
@@ -112,9 +103,8 @@ struct KillCommands: CommandHandler {
         // Programs get a list, even of one run.
         var report = ChangeReport(of: 0, session)
         defer { report.finish() }
-        let (body, deadline) = (
-            KillRequest { $0.grace = given.duration(Self.grace) }, session.deadline()
-        )
+        let body = KillRequest { $0.grace = given.duration(Self.grace) }
+        let deadline = session.deadline()
         for run in runs {
             let ordered = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
             report.add("kill requested for run \(run.id)", object: ordered.value, as: run.title)
@@ -157,6 +147,13 @@ struct KillCommands: CommandHandler {
         if let first = unconfirmedEnds.first {
             throw first.failure(andOthers: unconfirmedEnds.count - 1)
         }
+    }
+
+    /// The run `id`, or the last of the later runs that have taken over its Kubernetes Pod.
+    private func lastSuccessor(of id: String) async throws(Failure) -> Encoded<RunView> {
+        var run = try await api.get(Endpoints.run(RunID(id)))
+        while let next = run.successor { run = try await api.get(Endpoints.run(next)) }
+        return run
     }
 
     /// Whether `run` can still be killed: it is running, or its node died and no other node has

@@ -225,6 +225,9 @@ extension RunView: Titled {
         durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-"
     }
 
+    /// The state with the exit status, if there is one, as in `failed, exit 1`.
+    var endText: String { state.text + (exit == nil ? "" : ", \(exitText)") }
+
     /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
     var exitText: String {
         guard let exit else { return "-" }

@@ -159,12 +159,9 @@ struct StartCommands: CommandHandler {
             }
             let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
             if isOfChain || isShard {
+                let chains = Chains(session: session)
                 let job = isOfChain ? nil : name
-                return try await Chains(session: session).waitForOutcome(
-                    of: id,
-                    only: job,
-                    deadline
-                )
+                return try await chains.waitForOutcome(of: id, only: job, deadline)
             }
             guard let next = try await nextAttempt(after: run.content, deadline) else {
                 return .run(run)
@@ -238,8 +235,8 @@ struct StartCommands: CommandHandler {
             case .run(let id): return id
             case .notFound: return nil
             case .start(let start) where !hasPrinted:
-                let end = run.state.text + (run.exit == nil ? "" : ", \(run.exitText)")
-                session.printNote("attempt \(number) \(end); waiting \(start.waits)".sanitized)
+                let note = "attempt \(number) \(run.endText); waiting \(start.waits)"
+                session.printNote(note.sanitized)
                 hasPrinted = true
             case .start, .unknown: break
             }

@@ -248,8 +248,7 @@ struct JobNextCommand: CommandHandler {
     private func print(_ found: [Instant], _ times: TimeText) {
         switch format {
         case .json, .jsonl, .yaml:
-            let items = Value.array(found.map { .string($0.description) })
-            session.print(format.text(of: ["items": items], as: []) ?? "")
+            session.printDocument(["items": .of(found.map(\.description))], as: [])
         case .name:
             session.print(found.map { "\($0)\n" }.joined())
         case .table, .wide:

@@ -149,8 +149,8 @@ struct ScheduleBatch {
         _ message: String
     ) -> [UInt8] {
         let error: Value = [
-            "code": .string(code), "field": field.map { .string($0) } ?? .null,
-            "column": .integer(Int64(column)), "message": .string(message),
+            "code": .string(code), "field": .of(field), "column": .of(column),
+            "message": .string(message),
         ]
         return Array((Wire.json(["error": error]) + "\n").utf8)
     }
@@ -159,7 +159,7 @@ struct ScheduleBatch {
 extension [UInt8] {
     /// Appends an instant as quoted RFC 3339 in UTC, without making a string of it.
     fileprivate mutating func appendText(of instant: Instant) {
-        let date = CivilDate(daysSinceEpoch: instant.unixSeconds.floorDivided(by: 86_400))
+        let date = instant.dateInUTC
         let second = Int(instant.unixSeconds.floorRemainder(dividingBy: 86_400))
         let fraction = Int(instant.unixMilliseconds.floorRemainder(dividingBy: 1_000))
         append("\"", date.year, width: 4)

@@ -8,9 +8,7 @@ struct ScheduleBatchQuery {
     struct ValidationError: Error {
         let sentence: String
 
-        init(_ sentence: String) {
-            self.sentence = sentence
-        }
+        init(_ sentence: String) { self.sentence = sentence }
     }
 
     private static let names = [

@@ -13,7 +13,6 @@ struct Upcoming: CommandHandler {
         "TEXT",
         "Only jobs whose name contains this text"
     )
-    static let labelled = Option.repeated("label", "TEXT", "Only jobs with this label")
     static let onNode = Noun.node.repeatedOption("Only starts expected on this node")
     static let isEach = Option.flag("each", "List every start of each job, not only the next one")
 
@@ -58,27 +57,21 @@ struct Upcoming: CommandHandler {
         let verdict = try await api.get(Endpoints.why(name, query: query))
         let comparer = RunDiffCommand(session: session)
         let titles = ["job/\(name)"]
-        let isText = format.text(of: verdict.value, as: titles) == nil
         let section = AttentionSection(session: session)
         let isAboutNow = query.at == nil && !verdict.isDeleted
         let problems = isAboutNow ? await section.problems(ofJob: name)?.items ?? [] : []
         // The verdict is printed first, since the comparison may have to wait for a node.
-        if isText {
+        if format.isForPeople {
             func print(_ lines: [String]) {
-                session.printWrapped(
-                    lines.map { times.localized($0.sanitized) + "\n" }.joined(),
-                    indent: 10
-                )
+                let text = lines.map { times.localized($0.sanitized) + "\n" }.joined()
+                session.printWrapped(text, indent: 10)
             }
             let log = LastLogLine(session: session)
             print(section.lines(of: problems, job: name, at: verdict.at))
             let failed = problems.compactMap(\.lastRun).last
             await log.print(ofFailureIn: [failed].compactMap(\.self))
-            print(
-                verdict.lines.filter { line in
-                    !problems.contains { line.hasPrefix("fix       \($0.hint):") }
-                }
-            )
+            let shownFixes = problems.map { "fix       \($0.hint):" }
+            print(verdict.lines.filter { !shownFixes.contains(where: $0.hasPrefix) })
             if verdict.runs.unresolvedFailure?.id != failed?.id {
                 await log.print(ofFailureIn: verdict.runs)
             }
@@ -127,7 +120,7 @@ struct Upcoming: CommandHandler {
         query.listsEveryStart = given.has(Self.isEach)
         let queries = [query]
             .varying(\.text, over: given.texts(Self.matching))
-            .varying(\.label, over: given.texts(Self.labelled))
+            .varying(\.label, over: given.texts(JobReading.labelled))
             .varying(\.node, over: given.texts(Self.onNode).map(NodeName.init))
         var starts: [Encoded<Start>] = []
         var seen: Set<String> = []

@@ -272,8 +272,8 @@ package final class APIClient: Sendable {
 
     /// Says once that the cluster is on hold, before the command waits for a run or a message.
     private func noteHold(in response: ClientResponse) {
-        guard response.header(Endpoints.holdHeader) != nil, settings.verbosity != .quiet,
-            settings.format.isForPeople, state.withLock({ !exchange(&$0.hasNotedHold, with: true) })
+        guard response.header(Endpoints.holdHeader) != nil, settings.describesWork,
+            state.withLock({ !exchange(&$0.hasNotedHold, with: true) })
         else { return }
         system.printError("Nothing starts and no message is sent until: rota cluster release\n")
     }

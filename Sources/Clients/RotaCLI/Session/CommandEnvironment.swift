@@ -37,9 +37,7 @@ package struct CommandEnvironment: Sendable {
     package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
     func without(_ variables: Set<String>) -> Self {
-        var system = self
-        system.environment = environment.filter { !variables.contains($0.key) }
-        return system
+        modified(self) { $0.environment = environment.filter { !variables.contains($0.key) } }
     }
 
     /// The variable called `name`, if it is set and not empty.

@@ -94,14 +94,15 @@ package struct Failure: Error, Equatable, Sendable {
     /// Keeps `error` if it is a failure, and otherwise uses its description as the problem.
     init(_ error: any Error) { self = error as? Self ?? Self("\(error)".sanitized) }
 
+    /// The cause, or the problem if no cause is known.
+    var detail: String { why ?? what }
+
     /// The problem and its cause, as one text.
     var message: String { why.map { "\(what). \($0)" } ?? what }
 
     /// Returns a usage error for a mistake that the command table cannot detect.
     package static func usage(_ what: String, next: String? = nil) -> Self {
-        var failure = Self(.usage, what, next: next)
-        failure.isUsage = true
-        return failure
+        modified(Self(.usage, what, next: next)) { $0.isUsage = true }
     }
 
     /// Returns the usage error for an option or argument `name` that was given a bad `value`.
@@ -242,7 +243,7 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The failure as a problem document, with the fields that the client can fill in itself.
     private var asProblem: Value {
-        let reason = Reason.relaying(why ?? what)
+        let reason = Reason.relaying(detail)
         var problem = WrittenFields<ProblemView>()
         problem[\.title] = .string(what)
         problem[\.detail] = .string(reason.text)

@@ -8,10 +8,8 @@ extension String {
     /// Colors take no space. A `rota` command is never broken, so that it can be copied.
     package func wrapped(to width: Int?, indent: Int) -> String {
         guard let width else { return self }
-        let lines = split(separator: "\n", omittingEmptySubsequences: false)
-        return lines.map { String($0).wrappedLine(to: width, indent: indent) }.joined(
-            separator: "\n"
-        )
+        return split(separator: "\n", omittingEmptySubsequences: false)
+            .map { String($0).wrappedLine(to: width, indent: indent) }.joined(separator: "\n")
     }
 
     private func wrappedLine(to width: Int, indent: Int) -> String {
@@ -29,12 +27,11 @@ extension String {
 
 extension Session {
     /// The width of standard output, or `nil` if that is not a terminal.
-    var outputWidth: Int? { system.terminal.isTerminal(.output) ? system.terminal.width : nil }
+    var outputWidth: Int? { system.width(of: .output) }
 
     /// Prints a note, and on a terminal wraps it with a hanging `indent`.
     func printWrappedNote(_ text: String, indent: Int) {
-        let width = system.terminal.isTerminal(.errors) ? system.terminal.width : nil
-        printNote(text.wrapped(to: width, indent: indent))
+        printNote(text.wrapped(to: system.width(of: .errors), indent: indent))
     }
 
     /// Prints `text`, and on a terminal wraps each of its lines with a hanging `indent`.

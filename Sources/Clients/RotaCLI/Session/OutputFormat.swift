@@ -34,13 +34,13 @@ package enum OutputFormat: String, CaseIterable, Sendable {
     }
 
     /// Formats a list of objects; JSON puts them under `items`, as the API does.
-    package func text(ofAll items: [Value], as title: (Value) -> String = Self.title) -> String? {
+    package func text(ofAll items: [Value]) -> String? {
         switch self {
         case .table, .wide: nil
         case .json: Wire.pretty(["items": .array(items)])
         case .jsonl: items.map { Wire.json($0) + "\n" }.joined()
         case .yaml: items.map { "---\n" + Wire.yaml($0) }.joined()
-        case .name: items.map { title($0).sanitized + "\n" }.joined()
+        case .name: items.map { Self.title(of: $0).sanitized + "\n" }.joined()
         }
     }
 

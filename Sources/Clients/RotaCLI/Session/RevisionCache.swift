@@ -57,7 +57,7 @@ package struct RevisionCache: Sendable {
         else { return [:] }
         let now = system.clock.now
         return members.filter { entry in
-            guard let at = Instant(rfc3339: entry.value["at"]?.string ?? "") else { return false }
+            guard let at = entry.value["at"]?.instant else { return false }
             return at <= now && at.duration(to: now) <= Self.lifetime
         }
     }

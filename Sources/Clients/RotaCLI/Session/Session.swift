@@ -170,17 +170,15 @@ extension CommandEnvironment {
 
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
     func requireYes(to effect: String) throws(Failure) {
-        terminal.write(Array("\(effect.sanitized)? [y/N] ".utf8), to: .errors)
+        printError("\(effect.sanitized)? [y/N] ")
         var line: [UInt8] = []
         while line.last != 0x0A, line.count < 1_024 {
             let part = try Failure.wrapping { try terminal.read(limit: 1_024) }
             if part.isEmpty { break }
             line += part
         }
-        let answer = (ifValid { try TextFileDecoder.read(line) } ?? "").lowercased().filter {
-            $0.isLetter
-        }
-        guard answer == "y" || answer == "yes" else {
+        let answer = ifValid { try TextFileDecoder.read(line) } ?? ""
+        guard ["y", "yes"].contains(answer.lowercased().filter(\.isLetter)) else {
             throw Failure(.refused, "Nothing was done, because you did not confirm")
         }
     }

@@ -65,6 +65,9 @@ package struct Settings: Sendable {
         stderrStyler = styler
     }
 
+    /// Whether a command describes its work for people; `--quiet` and other formats prevent that.
+    var describesWork: Bool { format.isForPeople && verbosity != .quiet }
+
     /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.
     func otherCluster(than context: ClusterContext, in system: CommandEnvironment) -> String? {
         guard system.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }

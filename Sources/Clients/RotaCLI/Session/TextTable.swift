@@ -29,9 +29,7 @@ package struct TextTable {
 
         /// Returns a copy restricted to `allowedValues`, so that a filter can reject other values.
         func of(_ allowedValues: [String]) -> Self {
-            var column = self
-            column.allowedValues = allowedValues
-            return column
+            modified(self) { $0.allowedValues = allowedValues }
         }
 
         package static func fixed(_ heading: String) -> Self { Self(heading: heading) }

@@ -3,10 +3,7 @@
 /// What `rota help` explains besides commands.
 package enum HelpTopic: String, CaseIterable {
     case exitCodes = "exit-codes"
-    case environment
-    case formats
-    case schedules
-    case times
+    case environment, formats, schedules, times
 
     package var text: String {
         switch self {

@@ -24,9 +24,9 @@ extension RotaTable {
             "job rename",
             "Rename a job",
             details: "The job keeps its runs, logs and timers. Jobs that depend on it are updated.",
-            arguments: [jobName, JobRenaming.newName],
+            arguments: [jobName, JobEditing.newName],
             examples: [Example("rota job rename orders etl/orders")]
-        ).handled(by: JobRenaming.rename),
+        ).handled(by: JobEditing.rename),
         Command(
             "job rollback",
             "Roll a job back to an earlier version",
@@ -107,8 +107,7 @@ extension RotaTable {
             arguments: [
                 Argument("EXPR|JOB", "An expression, or a job's name", from: Noun.job.source)
             ],
-            options: [.text("tz", "ZONE", "The time zone of the expression")]
-                + JobNextCommand.ruleOptions,
+            options: [JobNextCommand.zoneOption] + JobNextCommand.ruleOptions,
             examples: [
                 "rota job explain '30 2 * * *' --tz Europe/Berlin":
                     "Explain an expression, without a cluster.",

@@ -139,7 +139,7 @@ package enum RotaTable {
             "Show what starts next, and on which node",
             arguments: [Noun.job.argument("Show only this job's next starts", count: .optional)],
             options: [
-                limit, Upcoming.matching, Upcoming.labelled, Upcoming.onNode, Upcoming.end.option,
+                limit, Upcoming.matching, JobReading.labelled, Upcoming.onNode, Upcoming.end.option,
                 Upcoming.isEach,
             ],
             examples: [

@@ -247,7 +247,7 @@ struct TimerChanges: CommandHandler {
                     as: path.key
                 )
             } catch  where error.code == .conflict {
-                if let refusal { session.warn((refusal.why ?? refusal.what).sanitized) }
+                if let refusal { session.warn(refusal.detail.sanitized) }
                 refusal = error
             }
         }

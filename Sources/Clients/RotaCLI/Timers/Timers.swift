@@ -68,11 +68,8 @@ struct Timers: CommandHandler {
         let path = try TimerPath(checking: given.value(Self.key), of: given.job)
         let view = try await api.changeOnce(Endpoints.moveTimer(path, body: dueTime())).response
         let due = view.due.map { " to \(times.withWeekday($0))" } ?? ""
-        session.report(
-            "timer \(view.key.sanitized) is moved\(due)",
-            object: view.value,
-            as: view.key
-        )
+        let summary = "timer \(view.key.sanitized) is moved\(due)"
+        session.report(summary, object: view.value, as: view.key)
     }
 
     private func dueTime() throws(Failure) -> TimerMove {
@@ -138,8 +135,7 @@ struct Timers: CommandHandler {
 
     /// Prints the first few failed timers of `job`, for `rota job show`.
     func printFailed(of job: String) async {
-        var query = TimersQuery()
-        query.state = OpenEnum(.failed)
+        let query = TimersQuery { $0.state = OpenEnum(.failed) }
         let request = Endpoints.timers(job, query: query).adding(PageQuery(limit: 5))
         do throws(Failure) {
             let timers = try await api.get(request).items.map(\.content)
@@ -147,7 +143,7 @@ struct Timers: CommandHandler {
             session.print("\nFailed timers (to list all: rota timer list \(job) --state failed)\n")
             session.print(TextTable(columns(times.relative), of: timers))
         } catch {
-            session.warn("The job's timers could not be read: \(error.why ?? error.what)")
+            session.warn("The job's timers could not be read: \(error.detail)")
         }
     }
 

@@ -31,8 +31,7 @@ extension Session {
                 looking: .forward
             )
         {
-            let whole = Instant(unixSeconds: time.unixSeconds)
-            resolved[JobSpec.scheduleField] = .string("\(Self.oneOffPrefix)\(whole)")
+            resolved[JobSpec.scheduleField] = .string("\(Self.oneOffPrefix)\(time.toTheSecond)")
         }
         return patch.with(resolved)
     }

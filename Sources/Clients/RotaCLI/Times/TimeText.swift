@@ -58,17 +58,14 @@ package struct TimeText: Sendable {
     package func withWeekday(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
         let local = instant + .seconds(offset(at: instant))
-        let days = local.unixSeconds.floorDivided(by: 86_400)
-        let name = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][
-            CivilDate(daysSinceEpoch: days).weekday
-        ]
+        let name = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][local.dateInUTC.weekday]
         return "\(name) \(absolute(instant))"
     }
 
     /// The format for detail views, to the second: `Fri 2026-11-20 20:09 +08:00 (in 5m)`.
     package func inFull(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
-        let absolute = withWeekday(Instant(unixSeconds: instant.unixSeconds))
+        let absolute = withWeekday(instant.toTheSecond)
         return isRelative ? "\(absolute) (\(relative(instant)))" : absolute
     }
 
@@ -89,9 +86,8 @@ package struct TimeText: Sendable {
             let exact = iso(time)
             if let option = match.1 { return String(option) + exact }
             guard isRelative else { return exact }
-            let (day, clock) = (
-                exact.prefix(10), exact.dropFirst(11).replacing(/\.[0-9]+/, with: "")
-            )
+            let day = exact.prefix("2026-11-20".count)
+            let clock = exact.dropFirst("2026-11-20T".count).replacing(/\.[0-9]+/, with: "")
             return iso(now).hasPrefix(day) ? String(clock) : "\(day) \(clock)"
         }
     }
@@ -138,4 +134,10 @@ package struct TimeText: Sendable {
         return "\(offset < 0 ? "-" : "+")\((minutes / 60).padded(to: 2))"
             + ":\((minutes % 60).padded(to: 2))"
     }
+}
+
+extension Instant {
+    var dateInUTC: CivilDate { CivilDate(daysSinceEpoch: unixSeconds.floorDivided(by: 86_400)) }
+    /// The time without its fraction of a second.
+    var toTheSecond: Self { Self(unixSeconds: unixSeconds) }
 }

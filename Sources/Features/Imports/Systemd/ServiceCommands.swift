@@ -40,10 +40,8 @@ struct ServiceCommands {
         service.readSuccessCodes(&it)
         for step in steps { service.read(step, &it, of: unit) }
         guard service.commands.count * service.files.joined().utf8.count < 1 << 20 else {
-            return it.refuse(
-                section + "EnvironmentFile",
-                "the list of files, repeated for each command, is longer than 1 MiB"
-            )
+            let why = "the list of files, repeated for each command, is longer than 1 MiB"
+            return it.refuse(section + "EnvironmentFile", why)
         }
         var lines = service.commands.map(service.line)
         if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
@@ -132,20 +130,14 @@ struct ServiceCommands {
         let own = commands.filter { $0.step == step }
         let isSearched = own.contains { $0.argv[0].first != "/" }
         if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
-            it.markChanged(
-                path,
-                .variables,
-                "the program is now looked up in the job's PATH; write its absolute path"
-            )
+            let how = "the program is now looked up in the job's PATH; write its absolute path"
+            it.markChanged(path, .variables, how)
         }
         // `!!` is for kernels without ambient capabilities.
         let isPrivileged = own.contains { $0.flags.count { "+!".contains($0) } == 1 }
         if isPrivileged, it.job.spec["shell"]?["user"] != "root" {
-            it.markChanged(
-                path,
-                .user,
-                "a command with + or ! ran as root, and now runs as the job's user"
-            )
+            let how = "a command with + or ! ran as root, and now runs as the job's user"
+            it.markChanged(path, .user, how)
         }
     }
 

@@ -25,11 +25,8 @@ enum SystemdService {
                 $0 == "0" ? "root" : .string(try unit.expanding($0.scalar ?? ""))
             }
         } else if unit.isUserUnit {
-            it.markChanged(
-                path,
-                .user,
-                "it ran as its owner, and now runs as the task user; set shell.user"
-            )
+            let how = "it ran as its owner, and now runs as the task user; set shell.user"
+            it.markChanged(path, .user, how)
         } else if it[section + "DynamicUser"]?.isOn != true {
             it.set("shell.user", "root")
             it.infer("shell.user: root, since no user is set", fromMissing: path)
@@ -67,9 +64,8 @@ enum SystemdService {
         }
         it.map(section + "Nice", as: "shell.nice") { .of(try $0.wholeNumber(in: -20...19)) }
         it.map(section + "Environment", as: "shell.environment") { lines in
-            let entries = try lines.allStrings.map(UnitTokenizer.split).joined().map(\.text).map(
-                unit.expanding
-            )
+            let words = try lines.allStrings.flatMap(UnitTokenizer.split)
+            let entries = try words.map(\.text).map(unit.expanding)
             return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))
         }
         if it[section + "StandardInput"] == "null" {

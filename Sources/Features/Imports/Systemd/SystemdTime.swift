@@ -29,9 +29,8 @@ enum SystemdTime {
             words.removeFirst()
         }
         let zone = words.last?.first?.isLetter == true ? words.popLast() : nil
-        var time = (words.last?.contains(":") == true ? words.removeLast() : "0:0").split(
-            separator: ":"
-        )
+        let clock = words.last?.contains(":") == true ? words.removeLast() : "0:0"
+        var time = clock.split(separator: ":")
         let written = words.popLast() ?? "*-*-*"
         var date = written.split { $0 == "-" || $0 == "~" }
         if time.count == 2 { time.append("0") }
@@ -45,10 +44,10 @@ enum SystemdTime {
         let fields = [time[2], time[1], time[0], date[1], wholeYears(date[0])].compactMap(field)
         guard fields.count == 5 else { throw wrong }
         let both = day != "*" && days != "*" ? "+" : ""
-        let five = [fields[1], fields[2], day, fields[3], both + days]
-        let all =
-            fields[4] != "*"
-            ? [fields[0]] + five + [fields[4]] : fields[0] != "0" ? [fields[0]] + five : five
+        let (second, year) = (fields[0], fields[4])
+        var all = [fields[1], fields[2], day, fields[3], both + days]
+        if second != "0" || year != "*" { all.insert(second, at: 0) }
+        if year != "*" { all.append(year) }
         return (all.joined(separator: " "), zone)
     }
 

@@ -72,11 +72,8 @@ struct UnitFile {
                     isConcatenated = timers > 1 && heads.count - timers > 1
                 }
             } else if let sign = whole.firstIndex(of: "=") {
-                set(
-                    String(whole[..<sign].trimmed),
-                    to: whole[sign...].dropFirst().trimmed,
-                    in: section
-                )
+                let key = String(whole[..<sign].trimmed)
+                set(key, to: whole[sign...].dropFirst().trimmed, in: section)
             }
         }
     }
@@ -108,9 +105,8 @@ struct UnitFile {
                 value.isEmpty ? "none" : String(value)
             )
         }
-        let family = (section == "Timer" ? ["On"] : ["Condition", "Assert"]).first(
-            where: key.hasPrefix
-        )
+        let families = section == "Timer" ? ["On"] : ["Condition", "Assert"]
+        let family = families.first(where: key.hasPrefix)
         sections[section] = sections[section]?.filter { other, _ in
             other != key && family.map(other.hasPrefix) != true
         }

@@ -5,13 +5,12 @@ internal import Vocabulary
 /// Transliterates any string into a valid name.
 package enum ForeignName {
     private static let lengthLimit = 80
-    private static let spellings: [Unicode.Scalar: Substring] = {
-        let others = """
-            ssß aeæ oeœ thþ dð iı aа bб vв gгґ dд eеёэ yeє zhж zз iиі yiї yйы kк lл mм nн oо pп rр \
-            sс tт uу fф khх tsц chч shш shchщ ъь yuю yaя
-            """
-        return table(others)
-    }()
+    private static let spellings = table(
+        """
+        ssß aeæ oeœ thþ dð iı aа bб vв gгґ dд eеёэ yeє zhж zз iиі yiї yйы kк lл mм nн oо pп rр \
+        sс tт uу fф khх tsц chч shш shchщ ъь yuю yaя
+        """
+    )
     private static let syllables = table(Pinyin.entries)
 
     /// The valid name closest to `text`, or an empty string if no characters remain.

@@ -13,9 +13,8 @@ enum GoSchedule {
         var fields = Array(words[zone.endIndex...])
         if fields.count == 2, fields[0] == "@every" {
             // robfig/cron drops fractions of a second.
-            let length = try Quantity.duration(.string(fields[1])).string.flatMap(
-                DurationText.parse
-            )
+            let span = try Quantity.duration(.string(fields[1]))
+            let length = span.string.flatMap(DurationText.parse)
             fields[1] = DurationText.format(.seconds(max(1, length?.components.seconds ?? 0)))
         } else if fields.count == 2, fields[0] == "@at", fields[1].contains("."),
             let instant = Instant(rfc3339: fields[1])
