@@ -4,6 +4,8 @@ internal import Vocabulary
 
 extension CommandTable {
     private static let width = 80
+    /// A longer label stands on a line of its own.
+    private static let labelWidthLimit = 28
 
     /// The help of the command or group with this path; of the whole program if there is none.
     ///
@@ -114,7 +116,8 @@ extension CommandTable {
         _ rows: [(left: String, right: String)]
     ) -> [String] {
         guard !rows.isEmpty else { return [] }
-        let column = min(rows.map { $0.right.isEmpty ? 0 : $0.left.count }.max() ?? 0, 28) + 4
+        let widest = rows.map { $0.right.isEmpty ? 0 : $0.left.count }.max() ?? 0
+        let column = min(widest, labelWidthLimit) + 4
         var lines = [heading]
         for row in rows {
             var texts = wrapped(row.right, width: width - column)

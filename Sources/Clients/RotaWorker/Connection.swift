@@ -9,6 +9,9 @@ public struct Connection: Sendable {
     /// For so long, every connection of this process tries a node that has failed only last.
     private static let avoidance = Duration.seconds(300)
     private static let failures = Mutex<[String: ContinuousClock.Instant]>([:])
+    /// The attempts of a change after it has tried each address once.
+    private static let extraAttempts = 4
+    private static let requestTimeout = Duration.seconds(10)
 
     /// The nodes' addresses, beginning at a random one so that applications spread over them.
     let urls: [String]
@@ -85,11 +88,11 @@ public struct Connection: Sendable {
         let headers = headers + [(name: "Idempotency-Key", value: UUID().uuidString)]
         var lastError = ""
         var isInDoubt = false
-        for attempt in 0..<urls.count + 4 {
+        for attempt in 0..<urls.count + Self.extraAttempts {
             if attempt >= urls.count { try await Task.sleep(for: .milliseconds(100)) }
             let url = urls[attempt % urls.count]
             do {
-                return try await ask(url, path, body, within: .seconds(10), headers: headers)
+                return try await ask(url, path, body, within: Self.requestTimeout, headers: headers)
             } catch let error as ErrorResponse where error.status < 500 {
                 if error.isNoSuchTimer { return .null }
                 lastError = error.description
@@ -117,7 +120,7 @@ public struct Connection: Sendable {
         while let url = preferredURLs.first {
             var status = ""
             do {
-                let limit = min(.seconds(10), max(.seconds(1), left))
+                let limit = min(Self.requestTimeout, max(.seconds(1), left))
                 let response = try await ask(url, path, body, within: limit)
                 if isFinished(response) { return response }
                 status = "it is \(response["state"]?.text ?? "unfinished")"

@@ -38,6 +38,9 @@ public final class FakeCluster: Sendable {
     static let current = TaskLocal<FakeCluster?>(wrappedValue: nil)
     /// A handler that always asks for another attempt at once would otherwise hang its test.
     private static let attemptLimit = 10_000
+    /// Like the defaults of a real cluster.
+    private static let keepSeconds = 86_400.0
+    private static let backoffLimitSeconds = 300.0
 
     private let worker: Worker
     /// The specs of the declared jobs, by name.
@@ -148,7 +151,7 @@ public final class FakeCluster: Sendable {
                     Double($0.dropLast("ms".count))
                 }
                 return ["done", "cancelled"].contains(entry.timer.state)
-                    && entry.at + (keep.map { $0 / 1_000 } ?? 86_400) <= now
+                    && entry.at + (keep.map { $0 / 1_000 } ?? Self.keepSeconds) <= now
             }
             return try change(&state)
         }
@@ -213,7 +216,7 @@ public final class FakeCluster: Sendable {
             (end, delay) = ("waiting", later.delay / .seconds(1))
         } catch {
             let chosen = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
-            delay = chosen ?? min(300, Double(1 << min(entry.retries, 30)))
+            delay = chosen ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
             (end, failure) = (left > 0 && delay >= 0 ? "waiting" : "failed", error)
         }
         state.withLock { state in

@@ -31,6 +31,20 @@ actor WorkLoop {
         "state": .text("cancelled"), "why": .text("stop"),
     ]
 
+    private static let tickInterval = Duration.milliseconds(100)
+    /// A longer gap between two ticks means that the process was stalled.
+    private static let stallThreshold = Duration.milliseconds(350)
+    private static let retryDelay = Duration.milliseconds(300)
+    /// So many polls in a row that get 503 are repeated sooner than other failed requests.
+    private static let quickRetries = 8
+    private static let quickRetryDelay = Duration.milliseconds(50)
+    /// How long a cancelled handler may go on, unless its node says otherwise.
+    private static let cancelGrace = Duration.seconds(5)
+    /// The longest reason that a report gives for the end of a run.
+    private static let reasonBytes = 1_000
+    /// `EX_SOFTWARE` of sysexits.h.
+    private static let exitCodeOfDeafHandler: Int32 = 70
+
     private let queue = OwnQueue()
     private let worker: Worker
     private let connection: Connection
@@ -110,7 +124,7 @@ actor WorkLoop {
         }
     }
 
-    /// Every 100 ms, cancels the runs whose lease or shutdown grace period has expired.
+    /// Cancels the runs whose lease or shutdown grace period has expired, and plans the next tick.
     private func tick() {
         guard waiter != nil else { return }
         let now = ContinuousClock.now
@@ -124,16 +138,16 @@ actor WorkLoop {
             }
             if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
                 logOnce("run \(id) ignores its cancellation; the process ends")
-                _exit(70)
+                _exit(Self.exitCodeOfDeafHandler)
             }
         }
         step()
-        queue.call(after: .milliseconds(100)) { self.assumeIsolated { $0.tick() } }
+        queue.call(after: Self.tickInterval) { self.assumeIsolated { $0.tick() } }
     }
 
     /// Asks for a report if several ticks were missed, as after SIGSTOP.
     private func detectStall(at now: ContinuousClock.Instant) {
-        if lastActive + .milliseconds(350) < now { (resumedAt, needsReport) = (now, true) }
+        if lastActive + Self.stallThreshold < now { (resumedAt, needsReport) = (now, true) }
         lastActive = now
     }
 
@@ -158,7 +172,7 @@ actor WorkLoop {
         // Only the report node is notified that we are leaving, and one address may be many nodes.
         inFlight[.poll]?.cancel()
         let isDone = open.isEmpty && (inFlight.isEmpty || shutdownAt + .seconds(2) < .now)
-        if isDone || shutdownAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
+        if isDone || shutdownAt + grace + Self.cancelGrace < .now { waiter.take()?.resume() }
     }
 
     // MARK: Requests
@@ -192,7 +206,7 @@ actor WorkLoop {
     ///
     /// A permanent rejection at startup, such as of a bad token, shuts the worker down instead.
     private func failed(_ request: Request, _ error: any Error, at node: Int) {
-        notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
+        notBefore[request] = .now + (request == .declaration ? .seconds(5) : Self.retryDelay)
         let next = (node + 1) % connection.urls.count
         if request == .report, reportNode == node { reportNode = next }
         let status = (error as? Connection.ErrorResponse)?.status ?? 0
@@ -203,9 +217,9 @@ actor WorkLoop {
         }
         if request == .poll {
             refusedPolls = status == 503 ? refusedPolls + 1 : 0
-            if (1...8).contains(refusedPolls) {
-                notBefore[.poll] = .now + .milliseconds(50)
-                queue.call(after: .milliseconds(50)) { self.assumeIsolated { $0.step() } }
+            if (1...Self.quickRetries).contains(refusedPolls) {
+                notBefore[.poll] = .now + Self.quickRetryDelay
+                queue.call(after: Self.quickRetryDelay) { self.assumeIsolated { $0.step() } }
             }
         }
         if (error as? Connection.ErrorResponse)?.isFromMaster == true { masters.insert(node) }
@@ -262,7 +276,7 @@ actor WorkLoop {
             (open[offer.run], needsReport) = (ActiveRun(run: Run(offer)), true)
         }
         // A stopping node responds immediately, so pause to avoid a busy loop.
-        return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
+        return offers.isEmpty && .now < sentAt + .seconds(1) ? Self.retryDelay : .zero
     }
 
     /// Sends each run's state and new output, and returns the delay until the next report.
@@ -291,7 +305,7 @@ actor WorkLoop {
         var pause = response["beat_ms"]?.duration ?? .seconds(1)
         for (id, part) in sent {
             guard let reply = response["runs"]?[id] else {
-                pause = min(pause, .milliseconds(300))
+                pause = min(pause, Self.retryDelay)
                 continue
             }
             open[id]?.run.confirm(part.bytes)
@@ -337,7 +351,7 @@ actor WorkLoop {
     private func cancel(_ id: String, grace: Duration? = nil) {
         guard let task = open[id]?.task, open[id]?.graceEnd == nil else { return }
         task.cancel()
-        open[id]?.graceEnd = .now + (grace ?? .seconds(5))
+        open[id]?.graceEnd = .now + (grace ?? Self.cancelGrace)
     }
 
     /// Records `end` as the outcome to report for a run, or forgets the run if it is disowned.
@@ -359,7 +373,7 @@ actor WorkLoop {
         {
             [
                 "state": .text(state),
-                "why": .text(String(decoding: why.utf8.prefix(1_000), as: UTF8.self)),
+                "why": .text(String(decoding: why.utf8.prefix(reasonBytes), as: UTF8.self)),
                 "retry_ms": retry.map { .integer($0.milliseconds) } ?? .null,
             ]
         }
@@ -381,6 +395,7 @@ actor WorkLoop {
 
     /// Logs `text` unless it repeats the previous message.
     private func logOnce(_ text: String) {
+        // Messages that differ only in the node's address end alike.
         let gist = String(text.suffix(30))
         guard exchange(&lastLogged, with: gist) != gist else { return }
         write(text)

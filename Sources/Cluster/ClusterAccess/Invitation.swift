@@ -6,6 +6,8 @@ package import Vocabulary
 /// An invitation to a cluster, written as `rota://HOST:PORT/FINGERPRINT/TICKET`.
 package struct Invitation: Equatable, Sendable {
     private static let scheme = "rota://"
+    /// The hexadecimal digits of a fingerprint, and of a ticket's secret.
+    static let digestLength = 32
 
     /// The masters to try, as `host:port`; a join token may name several, separated by commas.
     package let addresses: [String]
@@ -25,7 +27,9 @@ package struct Invitation: Equatable, Sendable {
     package init(_ line: String) throws(InvitationError) {
         let word = line.split { $0.isWhitespace || $0 == "'" }.first { $0.hasPrefix(Self.scheme) }
         let parts = (word ?? "").dropFirst(Self.scheme.count).split(separator: "/").map(String.init)
-        guard (2...3).contains(parts.count), parts[1].count == 32 else { throw .malformed }
+        guard (2...3).contains(parts.count), parts[1].count == Self.digestLength else {
+            throw .malformed
+        }
         let listed = parts[0].split(separator: ",", omittingEmptySubsequences: false)
         guard listed.allSatisfy(Self.isAddress) else { throw .malformed }
         addresses = listed.map(String.init)

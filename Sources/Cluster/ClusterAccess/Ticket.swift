@@ -43,7 +43,7 @@ package struct Ticket: Equatable, Sendable {
     package init(_ text: String) throws(InvitationError) {
         let parts = text.split(separator: ".").map(String.init)
         guard parts.count == 3, let role = Role(rawValue: parts[0]),
-            parts[2].count == 32
+            parts[2].count == Invitation.digestLength
         else { throw .malformed }
         self.role = role
         secret = parts[2]

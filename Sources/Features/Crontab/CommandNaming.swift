@@ -14,6 +14,7 @@ enum CommandNaming {
 
     private static let nameLength = 127
     private static let tailLength = 40
+    private static let digestLength = 6
 
     /// A valid, unique name for each line.
     ///
@@ -70,7 +71,7 @@ enum CommandNaming {
     }
 
     private static func digest(of text: String) -> String {
-        String(String(StableHash.of(text), radix: 16).suffix(6))
+        String(String(StableHash.of(text), radix: 16).suffix(digestLength))
     }
 
     /// Lowercases `text` and turns invalid characters into hyphens, never doubled or at either end.
@@ -111,6 +112,8 @@ struct ParsedCommand {
 
     /// The maximum number of words examined, which bounds the recursion through wrappers.
     private static let wordLimit = 256
+    /// The longest extension of a file name, with its dot.
+    private static let extensionLength = 5
 
     /// The program's file name, prefixed with its directory if that is informative.
     let program: String
@@ -204,7 +207,7 @@ struct ParsedCommand {
         var parts = program.split(separator: "/").map(String.init)
         guard var file = parts.popLast() else { return "job" }
         if let dot = file.lastIndex(of: "."), dot != file.startIndex,
-            file.distance(from: dot, to: file.endIndex) <= 5
+            file.distance(from: dot, to: file.endIndex) <= extensionLength
         {
             file = String(file[..<dot])
         }

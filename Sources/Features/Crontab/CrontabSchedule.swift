@@ -70,7 +70,7 @@ struct CrontabSchedule {
             text = "@every \(rest.takeWord())"
             notes.append("@every is not standard cron syntax")
         default:
-            guard let seconds = Int(macro.dropFirst()), (1...31_622_400).contains(seconds) else {
+            guard let seconds = Int(macro.dropFirst()), (1...366 * 86_400).contains(seconds) else {
                 throw CrontabError(
                     "unknown macro \(macro.escapingInvisibles); use one of "
                         + Self.macros.joined(separator: " ")
@@ -179,11 +179,12 @@ struct CrontabFields {
                 backward[index]?.count == words[index].split(separator: ",").count
             }
         )
+        let dayFields = [2, 4]
+        let isEitherDay = dayFields.allSatisfy { words[$0].first != "*" }
         let hasDays =
-            empty.isDisjoint(with: [2, 4])
-            || !empty.isSuperset(of: [2, 4]) && words[2].first != "*" && words[4].first != "*"
+            empty.isDisjoint(with: dayFields) || isEitherDay && !empty.isSuperset(of: dayFields)
         let list = backward.sorted { $0.key < $1.key }.flatMap(\.value).joined(separator: ", ")
-        if !empty.isDisjoint(with: [0, 1, 3]) || !hasDays {
+        if !empty.isSubset(of: dayFields) || !hasDays {
             notes.append(
                 """
                 cron never ran this line, because it treats a backward range (\(list)) as empty. \

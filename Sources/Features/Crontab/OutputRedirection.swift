@@ -2,6 +2,9 @@
 
 /// A final `> /dev/null 2>&1` or `>> app.log`, which would leave the run's log empty.
 struct OutputRedirection {
+    /// Only so many characters are searched, which bounds the time that the pattern takes.
+    private static let searchedLength = 300
+
     /// The command without it.
     let command: String
     let target: String
@@ -18,7 +21,8 @@ struct OutputRedirection {
             ( (?: \$\( [^()]* \) | `[^`]*` | [^\s|;&<>()`"'] )+ )
             ( \s+ 2> \s* (?: &1 | /dev/null ) )? \s* $
             /#
-        guard let match = text.suffix(300).firstMatch(of: pattern.wordBoundaryKind(.simple)) else {
+        let end = text.suffix(Self.searchedLength)
+        guard let match = end.firstMatch(of: pattern.wordBoundaryKind(.simple)) else {
             return nil
         }
         (command, target) = (String(text[..<match.range.lowerBound]), String(match.3))

@@ -32,8 +32,9 @@ struct MissingVariables {
 
     /// The first few `names`, formatted for a message.
     static func list(_ names: some Collection<String>) -> String {
-        names.sorted().prefix(5).map { String($0.prefix(60)) }.joined(separator: ", ")
-            + (names.count > 5 ? " and \(names.count - 5) more" : "")
+        let shown = names.sorted().prefix(5).map { String($0.prefix(60)) }
+        let more = names.count > shown.count ? " and \(names.count - shown.count) more" : ""
+        return shown.joined(separator: ", ") + more
     }
 
     private static func sentence(_ names: Set<String>, _ clause: String) -> String {

@@ -5,6 +5,9 @@ internal import Vocabulary
 
 /// A report of how each field is imported, ending with a line of totals.
 struct ImportReport {
+    /// Longer paths of fields are not aligned with the others.
+    private static let pathWidthLimit = 40
+
     let plan: ImportKind.Plan
     /// Whether this is a dry run.
     let isPlan: Bool
@@ -76,9 +79,10 @@ struct ImportReport {
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }
+        let width = min(Self.pathWidthLimit, longest)
         return [heading(of: job)]
             + fields.map { _, path, detail in
-                let gap = String(repeating: " ", count: max(0, min(40, longest) - path.count))
+                let gap = String(repeating: " ", count: max(0, width - path.count))
                 return "    \(path)\(gap)  \(detail)"
             }
     }

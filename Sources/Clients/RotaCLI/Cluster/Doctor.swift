@@ -7,6 +7,11 @@ internal import Vocabulary
 
 /// The command `doctor`.
 struct Doctor: CommandHandler {
+    private static let statusWidth = 6
+    private static let checkWidth = 13
+    /// The most members that a check which has passed lists by name.
+    private static let namedLimit = 3
+
     let session: Session
 
     func run() async throws(Failure) -> ExitCode {
@@ -55,6 +60,7 @@ struct Doctor: CommandHandler {
     private func report(_ results: [FindingView]) -> String {
         var lines: [String] = []
         var counts: [String] = []
+        let margin = "".rightPadded(to: Self.statusWidth + Self.checkWidth)
         // The worst comes last, where it stays on the screen.
         for status in FindingView.Status.allCases {
             let groups = Dictionary(grouping: results.filter { $0.status == status }) {
@@ -63,13 +69,13 @@ struct Doctor: CommandHandler {
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
                 let (check, detail, fix) = (words[0], words[1], words[2])
                 let names = group.map { $0.member.sanitized }.filter { !$0.isEmpty }
-                let isBrief = status == .ok && names.count > 3 && format != .wide
+                let isBrief = status == .ok && names.count > Self.namedLimit && format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
-                    styler.apply(status.style, status.word.rightPadded(to: 6))
-                    + check.rightPadded(to: 13)
+                    styler.apply(status.style, status.word.rightPadded(to: Self.statusWidth))
+                    + check.rightPadded(to: Self.checkWidth)
                 lines.append(head + detail + (who.isEmpty ? "" : styler.apply(.dim, " (\(who))")))
-                if !fix.isEmpty { lines.append("".rightPadded(to: 19) + "Try: " + fix) }
+                if !fix.isEmpty { lines.append(margin + "Try: " + fix) }
             }
             counts.append("\(groups.count) \(status.word)")
         }

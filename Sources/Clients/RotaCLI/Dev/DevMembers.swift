@@ -8,6 +8,7 @@ internal import Vocabulary
 /// Each node starts a runner, a separate process that executes its tasks.
 actor DevMembers {
     private static let timeout = Duration.seconds(30)
+    private static let pollInterval = Duration.milliseconds(20)
 
     /// The unexpected exits of members.
     nonisolated let deaths = Mailbox<(member: DevPlan.Member, exit: ChildExit)>()
@@ -55,7 +56,7 @@ actor DevMembers {
                 guard children[member.name] != nil, SystemClock.monotonic < deadline,
                     !Task.isCancelled
                 else { throw failure(of: member) }
-                await system.clock.wait(.milliseconds(20))
+                await system.clock.wait(Self.pollInterval)
             }
         }
     }
@@ -71,7 +72,7 @@ actor DevMembers {
             if SystemClock.monotonic > deadline {
                 for name in names { children[name]?.endTree(.kill) }
             }
-            await system.clock.wait(.milliseconds(20))
+            await system.clock.wait(Self.pollInterval)
         }
     }
 

@@ -20,6 +20,7 @@ package struct DevPlan: Sendable {
     /// The default first port, chosen to avoid the ports of an installed master and node.
     package static let firstPort = 8480
     package static let nodeLimit = 9
+    private static let searchedPorts = 1_000
     private static let markerName = "made-by-rota-dev"
 
     package let folder: String
@@ -28,7 +29,8 @@ package struct DevPlan: Sendable {
 
     /// Takes the first pairs of free ports from `port` on; `nil` if there are too few.
     package init?(in folder: String, nodes count: Int, from port: Int, isFree: (Int) -> Bool) {
-        var pairs = stride(from: port, to: min(port + 1_000, 65_535), by: 2).makeIterator()
+        let end = min(port + Self.searchedPorts, Int(UInt16.max))
+        var pairs = stride(from: port, to: end, by: 2).makeIterator()
         var members: [Member] = []
         while members.count <= count, let port = pairs.next() {
             guard isFree(port), isFree(port + 1) else { continue }

@@ -94,6 +94,7 @@ struct GraphRenderer {
     }
 
     var svg: String {
+        // In pixels: a character takes 8, a box is 44 high, and an edge meets it halfway up.
         let width = 24 + 8 * max(9, jobs.map(\.name.count).max() ?? 0)
         let corner = { (job: Job) in (x: 10 + job.column * (width + 70), y: 10 + job.row * 64) }
         var (edges, boxes) = ("", "")

@@ -24,7 +24,7 @@ struct ScheduledTimes: CommandHandler {
                     + "or --parts. To select an outcome, add --filter outcome:skipped"
             )
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         let isWanted = try session.filter { table($0) }
         let from = try RunReading(session: session).startTime()
         var query = HistoryQuery()

@@ -10,6 +10,8 @@ struct LogReading: CommandHandler {
     private static let pageBytes = 1 << 20
     /// The first page is smaller, so that a log of any size starts printing immediately.
     private static let firstPageBytes = 1 << 16
+    /// The factor by which the end of a log is read further back if it has too few lines.
+    private static let tailGrowth: Int64 = 16
     /// How many lines a search prints at most.
     private static let hitLimit = 1_000
 
@@ -89,7 +91,7 @@ struct LogReading: CommandHandler {
             try await read(id, from: -size, writer)
             guard writer.bufferedCount < count, size < (writer.trailer?.end ?? 0) else { break }
             writer.restart()
-            size *= 16
+            size *= Self.tailGrowth
         }
         writer.release()
     }

@@ -195,6 +195,7 @@ final class LogWriter: Sendable {
             let text = text(of: line, &state)
             guard let limit = state.tailLimit else { return text }
             state.buffered.append(text)
+            // Trim only now and then, since each trim moves all lines that stay.
             if state.buffered.count > 2 * limit + 64 {
                 state.buffered.removeFirst(state.buffered.count - limit)
             }

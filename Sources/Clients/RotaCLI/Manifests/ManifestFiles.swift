@@ -9,6 +9,7 @@ struct ManifestFiles {
     private static let extensions = [".yaml", ".yml", ".json"]
     /// The maximum number of paths that a note lists.
     private static let shownNames = 10
+    private static let depthLimit = 16
 
     let session: Session
     /// The manifests read; they may be incomplete, and must not be sent, if there are ``refusals``.
@@ -167,7 +168,7 @@ struct ManifestFiles {
                 next: "ls -ld \(path.sanitized)"
             )
         }
-        guard depth < 16 else {
+        guard depth < Self.depthLimit else {
             throw Failure(
                 "\(path) is nested too deeply",
                 why: "Check for a symbolic link to a parent folder."

@@ -89,7 +89,7 @@ struct MessageCommands: CommandHandler {
         let table = { TextTable(columns, of: $0) }
         let messages = try await api.list(
             Endpoints.messages(query: query),
-            limit: given.number(RotaTable.limit) ?? 50,
+            limit: given.number(RotaTable.limit) ?? RotaTable.defaultLimit,
             keeping: session.filter(over: table),
             until: { $0.created < since }
         )

@@ -18,6 +18,9 @@ package enum RunChoice: CaseIterable, Sendable {
 
     /// How many recent runs are searched for the job's latest scheduled time.
     private static let searchLimit = 1_000
+    /// How many waiting runs an error names if there are several.
+    private static let namedLimit = 5
+    private static let idLength = 26
 
     /// Resolves `given`, a run id or a job name, to a run id.
     ///
@@ -75,7 +78,7 @@ package enum RunChoice: CaseIterable, Sendable {
         limit: Int? = nil,
         _ session: Session
     ) async throws(Failure) -> [Encoded<RunView>] {
-        let limit = limit ?? (self == .waiting ? 5 : 1)
+        let limit = limit ?? (self == .waiting ? Self.namedLimit : 1)
         let api = session.api
         let all = try await ignoring(.notAllowed) {
             try await api.list(runs(of: job), limit: limit)
@@ -107,7 +110,7 @@ package enum RunChoice: CaseIterable, Sendable {
         if self == .running, WaitingStarts.isID(word) { return true }
         // An id may be typed in lowercase. It begins with a timestamp, and so with a digit.
         let isShapedLikeOne =
-            word.utf8.count == 26 && word.first?.isNumber == true
+            word.utf8.count == Self.idLength && word.first?.isNumber == true
             && word.allSatisfy { $0.isLetter || $0.isNumber }
         return isShapedLikeOne || !ObjectKey.isValid(name: word)
     }

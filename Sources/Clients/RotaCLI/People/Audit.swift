@@ -32,7 +32,7 @@ struct Audit: CommandHandler {
         var head = try await newest()
         var entries = try await api.list(
             Endpoints.audit(query: query),
-            limit: given.number(RotaTable.limit) ?? (since == nil ? 50 : .max)
+            limit: given.number(RotaTable.limit) ?? (since == nil ? RotaTable.defaultLimit : .max)
         )
         print(entries)
         if entries.isEmpty, format.isForPeople {

@@ -10,6 +10,8 @@ internal import Vocabulary
 /// Gets a personal token through a browser and keeps it in a context, or revokes it.
 struct Logins: CommandHandler {
     static let noBrowser = Option.flag("no-browser", "Only print the link, and open no browser")
+    /// How many polls in a row, a second apart, may find no master.
+    private static let failureLimit = 30
 
     let session: Session
 
@@ -98,7 +100,9 @@ struct Logins: CommandHandler {
                 let state = try await api.change(Endpoints.checkLogin(body: proof)).response
                 if let token = state.token.flatMap(PersonalToken.init) { return token }
                 failures = 0
-            } catch  where error.code == .unreachable && failures < 30 { failures += 1 }
+            } catch  where error.code == .unreachable && failures < Self.failureLimit {
+                failures += 1
+            }
             await session.system.clock.wait(.seconds(1))
         }
         throw Failure("The login was interrupted", next: "rota login")

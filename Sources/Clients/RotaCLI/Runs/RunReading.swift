@@ -32,8 +32,11 @@ struct RunReading: CommandHandler {
         let words = session.invocation.texts(jobs)
         let names = try await ObjectNoun(.job).expanding(words, session)
         // Each job takes a request of its own.
-        guard names.count <= max(200, words.count) else {
-            throw .usage("--job selects \(names.count) jobs. Select at most 200, or leave it out")
+        let jobLimit = 200
+        guard names.count <= max(jobLimit, words.count) else {
+            throw .usage(
+                "--job selects \(names.count) jobs. Select at most \(jobLimit), or leave it out"
+            )
         }
         return names
     }
@@ -42,7 +45,7 @@ struct RunReading: CommandHandler {
         if given.has(ScheduledTimes.option) {
             return try await ScheduledTimes(session: session).list()
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         guard !given.texts(Self.states).contains(TriggerView.waiting) else {
             return try await WaitingStarts(session: session).list()
         }

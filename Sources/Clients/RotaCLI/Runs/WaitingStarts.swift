@@ -20,7 +20,7 @@ struct WaitingStarts: CommandHandler {
                     + "or --node. Use it alone or with --job"
             )
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         let terms = try session.filter { table($0) }
         let from = try RunReading(session: session).startTime()
         let end = try session.time(RunReading.end, from: from)

@@ -65,6 +65,8 @@ struct JobNextCommand: CommandHandler {
 
     let session: Session
 
+    private var wantedCount: Int { given.number(Self.count) ?? 10 }
+
     func next() async throws(Failure) {
         let sources = [
             given.values(Self.jobName).first, given.text(Self.expressionOption),
@@ -186,8 +188,7 @@ struct JobNextCommand: CommandHandler {
         var found: [Instant] = []
         // Start just before `--from`, so that a run due exactly then is included.
         var last = from.map { $0 - .milliseconds(1) } ?? session.system.clock.now
-        while found.count < (given.number(Self.count) ?? 10), let next = schedule.next(after: last)
-        {
+        while found.count < wantedCount, let next = schedule.next(after: last) {
             if let to, next > to { break }
             found.append(next)
             last = next
@@ -215,7 +216,7 @@ struct JobNextCommand: CommandHandler {
     /// Prints the next scheduled times of an existing job.
     private func job(_ name: String) async throws(Failure) {
         var query = InstantsQuery()
-        query.count = given.number(Self.count) ?? 10
+        query.count = wantedCount
         query.from = try session.time(Self.start)
         query.to = try session.time(Self.end, from: query.from)
         let request = Endpoints.scheduledTimesOfJob(name, query: query)

@@ -29,6 +29,8 @@ package final class APIClient: Sendable {
     private static let newTenantHeader = "Rota-New-Tenant"
     /// The assumed upload rate, by which the timeout is extended for large requests.
     private static let bodyBytesPerSecond = 16 << 10
+    private static let retryLimit = 5
+    private static let retryAfterLimitSeconds = 5
 
     /// Whether to ask the user before a change that would create a tenant.
     private let confirmsNewTenants: Bool
@@ -278,12 +280,12 @@ package final class APIClient: Sendable {
         system.printError("Nothing starts and no message is sent until: rota cluster release\n")
     }
 
-    /// Sends `call`, retrying up to five times on a 429 with a `Retry-After` of a few seconds.
+    /// Sends `call`, retrying a few times on a 429 with a `Retry-After` of a few seconds.
     private func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
-        for _ in 0..<5 {
+        for _ in 0..<Self.retryLimit {
             let response = try await transport.send(call)
             guard response.status == 429, let wait = Int(response.header("Retry-After") ?? ""),
-                (0...5).contains(wait)
+                (0...Self.retryAfterLimitSeconds).contains(wait)
             else { return response }
             await system.clock.wait(.seconds(wait))
         }

@@ -171,9 +171,10 @@ extension CommandEnvironment {
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
     func requireYes(to effect: String) throws(Failure) {
         printError("\(effect.sanitized)? [y/N] ")
+        let byteLimit = 1_024
         var line: [UInt8] = []
-        while line.last != 0x0A, line.count < 1_024 {
-            let part = try Failure.wrapping { try terminal.read(limit: 1_024) }
+        while line.last != 0x0A, line.count < byteLimit {
+            let part = try Failure.wrapping { try terminal.read(limit: byteLimit) }
             if part.isEmpty { break }
             line += part
         }

@@ -43,6 +43,9 @@ package struct TextTable {
         }
     }
 
+    /// No column is truncated below this width.
+    private static let minimumWidth = 8
+
     package private(set) var columns: [Column]
     package var rows: [[Cell]] = []
 
@@ -82,7 +85,9 @@ package struct TextTable {
         guard let limit else { return widths }
         var excess = widths.reduce(0, +) + 2 * (widths.count - 1) - limit
         while excess > 0 {
-            let candidates = columns.indices.filter { columns[$0].isElastic && widths[$0] > 8 }
+            let candidates = columns.indices.filter {
+                columns[$0].isElastic && widths[$0] > Self.minimumWidth
+            }
             guard let widest = candidates.max(by: { widths[$0] < widths[$1] }) else { break }
             widths[widest] -= 1
             excess -= 1

@@ -101,6 +101,8 @@ package enum RotaTable {
         "The maximum number of results",
         in: 1...1_000_000
     )
+    /// How many items a list that grows with time shows without `--limit`.
+    static let defaultLimit = 50
 
     private static let overview: [Verb] = [
         Dev.command.handled(by: Dev.run),

@@ -115,7 +115,7 @@ struct Timers: CommandHandler {
     func list() async throws(Failure) {
         let query = try TimerFilters.query(in: session)
         let request = Endpoints.timers(given.value(Self.job), query: query)
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         let timers = try await api.list(request, limit: min(limit, .max - 1) + 1)
         try session.list(
             Array(timers.prefix(limit)),

@@ -39,7 +39,7 @@ struct SQLDump {
     /// - Throws: If the rows of `tables` cannot be determined without executing the SQL.
     init(_ text: String, tables: [String]) throws(Untranslatable) {
         func position(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
-            tokens.prefix(12).prefix { $0 != .symbol("(") }.firstIndex { token in
+            tokens.prefix(SQLTokens.headLength).prefix { $0 != .symbol("(") }.firstIndex { token in
                 tables.contains { token.name?.hasSuffix($0) == true }
             }
         }

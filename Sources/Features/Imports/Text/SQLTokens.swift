@@ -18,6 +18,9 @@ struct SQLTokens {
         }
     }
 
+    /// So many tokens at the start of a statement are enough to name its table.
+    static let headLength = 12
+    private static let tokenLimit = 2 << 20
     private static let escapes = Dictionary(
         uniqueKeysWithValues: zip("0bnrtZ".utf8, "\0\u{8}\n\r\t\u{1A}".utf8)
     )
@@ -38,15 +41,14 @@ struct SQLTokens {
 
     /// Returns the next statement, if any, cut to its first tokens unless they pass `isWanted`.
     mutating func statement(if isWanted: ([Token]) -> Bool) throws(Untranslatable) -> [Token]? {
-        let headLength = 12
         var tokens: [Token] = []
         var isKept = true
         while let token = try next() {
             if token == .symbol(";") { return tokens }
             guard isKept else { continue }
             tokens.append(token)
-            if tokens.count == headLength { isKept = isWanted(tokens) }
-            guard tokens.count < 2 << 20 else {
+            if tokens.count == Self.headLength { isKept = isWanted(tokens) }
+            guard tokens.count < Self.tokenLimit else {
                 throw Untranslatable("an SQL statement in the dump is too long; split it")
             }
         }
