@@ -29,9 +29,7 @@ package struct CommandTable: Equatable, Sendable {
         let heading: String
         package let words: [String]
 
-        /// - Parameters:
-        ///   - heading: The section's title.
-        ///   - words: The first words of its commands, divided by spaces.
+        /// Creates a section; `words` are the first words of its commands, divided by spaces.
         package init(_ heading: String, _ words: String) {
             self.heading = heading
             self.words = words.split(separator: " ").map(String.init)

@@ -1,5 +1,3 @@
-// Tracks which options a command has read.
-
 private import Synchronization
 
 /// The options read so far, shared by all copies of an ``Invocation`` and ignored by `==`.

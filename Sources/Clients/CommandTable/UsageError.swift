@@ -1,8 +1,6 @@
-// The error for an invalid command line, printed in at most three lines.
-
 internal import Vocabulary
 
-/// The reason a command line is invalid; programs exit with 2 on this error.
+/// The reason a command line is invalid, printed in at most three lines; programs exit with 2.
 package struct UsageError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         /// No command was given; carries the commands to choose from.

@@ -1,5 +1,3 @@
-// The types that implement commands.
-
 internal import CommandTable
 
 /// Implements a group of related commands; an instance lasts for one invocation of `rota`.

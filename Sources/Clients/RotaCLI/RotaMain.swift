@@ -1,5 +1,3 @@
-// The process entry point.
-
 internal import Platform
 
 /// The entry point of `rota`.

@@ -8,12 +8,7 @@ internal import Vocabulary
 
 /// The `rota` program, which does its I/O through an injected `CommandEnvironment`.
 package enum RotaProgram {
-    /// Runs a command line and returns its exit code.
-    ///
-    /// - Parameters:
-    ///   - words: The command line without the program's own name.
-    ///   - system: The environment used for input, output and requests.
-    /// - Returns: One of ``ExitCode``.
+    /// Runs the command line `words`, which lacks the program's own name.
     package static func run(_ words: [String], in system: CommandEnvironment) async -> ExitCode {
         guard words != [CommandTable.manualCommand] else {
             let topics = HelpTopic.allCases.map { (title: $0.rawValue, text: $0.text) }

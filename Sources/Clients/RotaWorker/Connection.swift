@@ -1,10 +1,8 @@
-// The HTTP client with which a worker (an application that executes runs) calls Rota's nodes.
-
 internal import Foundation
 internal import HTTPClient
 internal import Synchronization
 
-/// Where the nodes are, and the worker's token.
+/// The HTTP client with which a worker calls Rota's nodes: their addresses, and the token.
 public struct Connection: Sendable {
     /// For so long, every connection of this process tries a node that has failed only last.
     private static let avoidance = Duration.seconds(300)

@@ -1,9 +1,9 @@
-// A stand-in for the nodes, for an application's unit tests.
-
 public import Foundation
 internal import Synchronization
 
-/// Keeps timers in memory, and runs those of a worker's jobs when ``advance(by:)`` is called.
+/// A stand-in for the nodes in unit tests, which keeps timers in memory.
+///
+/// It runs those of a worker's jobs when ``advance(by:)`` is called.
 ///
 /// ```swift
 /// try await FakeCluster.with(worker) { rota in

@@ -1,5 +1,3 @@
-// The executor for handlers, the application's functions that carry out jobs.
-
 internal import Dispatch
 
 /// Runs handlers on threads that do not block the worker's signals.

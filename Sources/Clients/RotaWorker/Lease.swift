@@ -1,9 +1,6 @@
-// When a worker must give up a run that no node has confirmed.
-
 /// The time for which a worker may keep running one run.
 ///
-/// A worker is an application that executes runs for Rota's nodes. It reports on each run
-/// periodically, and a node's reply renews the lease.
+/// The worker reports on each run periodically, and a node's reply renews the lease.
 struct Lease {
     /// How long a report may take.
     static let reportTimeout = Duration.seconds(3)

@@ -1,8 +1,6 @@
-// A serial executor that keeps the worker responsive while the application's job code is busy.
-
 internal import Dispatch
 
-/// Runs an actor outside Swift's shared thread pool, which busy handlers may exhaust.
+/// Runs an actor outside Swift's shared thread pool, so that busy handlers cannot stall it.
 final class OwnQueue: SerialExecutor, TaskExecutor {
     private let queue = DispatchQueue(label: "rota.worker")
 

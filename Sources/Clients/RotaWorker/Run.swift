@@ -1,9 +1,7 @@
-// A handler's view of its run: metadata, logging, progress and results.
-
 public import Foundation
 internal import Synchronization
 
-/// One attempt at one scheduled time of a job; safe to use from any thread.
+/// A handler's view of one attempt at one scheduled time of a job; safe to use from any thread.
 public final class Run: Sendable {
     /// Writes to the run's log, which `rota run logs` shows.
     public struct Logger: Sendable {

@@ -1,9 +1,7 @@
-// Catches the signals that stop a worker, without affecting its child processes.
-
 internal import Foundation
 internal import Synchronization
 
-/// Listens for the given signals until ``end()``.
+/// Listens for the signals that stop a worker until ``end()``, without affecting child processes.
 ///
 /// A Dispatch signal source requires its signal to be ignored, and programs that a handler starts
 /// would inherit that disposition. A signal handler is not inherited.

@@ -1,5 +1,3 @@
-// Setting and cancelling timers from an application.
-
 public import Foundation
 internal import Synchronization
 

@@ -1,9 +1,7 @@
-// A token that may be replaced while the worker runs.
-
 internal import Foundation
 internal import Synchronization
 
-/// The file that `ROTA_TOKEN_FILE` names.
+/// The file that `ROTA_TOKEN_FILE` names, whose token may be replaced while the worker runs.
 final class TokenFile: Sendable {
     private let path: String
     private let latest = Mutex("")

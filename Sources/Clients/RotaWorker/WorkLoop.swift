@@ -1,10 +1,7 @@
-// Polls, reports and leases of one worker.
-
 internal import Foundation
 internal import Synchronization
 
-/// Polls nodes for runs, starts their handlers, and sends reports, which renew each run's lease:
-/// the time for which this worker may keep running it.
+/// Polls nodes for runs, starts their handlers, and sends reports, which renew each run's lease.
 ///
 /// Implements `docs/reference/worker-protocol.md`.
 actor WorkLoop {

@@ -1,12 +1,11 @@
-// The one file that an operator keeps in order to recover from a disaster.
-
 internal import Documents
 package import Sealing
 internal import Vocabulary
 
-/// A private key for which all later cluster keys are encrypted, and what else a new master needs.
+/// The one file that an operator keeps in order to recover from a disaster.
 ///
-/// Members know only the public half of the key, so the file stays valid through any rotation.
+/// It has a private key for which all later cluster keys are encrypted, and what else a new master
+/// needs. Members know only the public half, so the file stays valid through any rotation.
 package struct RecoveryFile: Sendable {
     private enum Key: String {
         case format = "rota_recovery"

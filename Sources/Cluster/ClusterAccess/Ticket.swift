@@ -1,9 +1,9 @@
-// The secret part of an invitation, which permits a new host to join the cluster.
-
 package import Sealing
 package import Vocabulary
 
-/// Permission to join in a role, written as `ROLE.EXPIRY.SIGNATURE` or `ROLE.TOKEN.SECRET`.
+/// The secret part of an invitation, which permits a new host to join in a role.
+///
+/// It is written as `ROLE.EXPIRY.SIGNATURE` or `ROLE.TOKEN.SECRET`.
 package struct Ticket: Equatable, Sendable {
     /// The role in which the bearer may join.
     package enum Role: String, Sendable {

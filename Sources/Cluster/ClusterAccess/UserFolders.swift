@@ -1,6 +1,4 @@
-// Where Rota keeps the files of one user.
-
-/// A user's folders.
+/// The folders in which Rota keeps the files of one user.
 ///
 /// - SeeAlso: XDG Base Directory Specification, 0.8.
 package struct UserFolders: Sendable {

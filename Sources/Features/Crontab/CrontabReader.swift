@@ -1,5 +1,3 @@
-// Parses crontab lines in order, applying the variables set by earlier lines.
-
 internal import Vocabulary
 
 /// Parses crontab lines one by one, remembering the variables set so far.

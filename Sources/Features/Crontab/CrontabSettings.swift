@@ -1,9 +1,7 @@
-// Crontab variables, and their effect on the lines below them.
-
 internal import Manifests
 internal import Vocabulary
 
-/// The settings accumulated from the lines read so far.
+/// The effect of the variables that a crontab has set so far on the lines below them.
 package struct CrontabSettings: Equatable, Sendable {
     package private(set) var shell: String?
     package private(set) var zone: String?

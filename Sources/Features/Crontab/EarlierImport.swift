@@ -1,5 +1,3 @@
-// Matches the jobs of an earlier import to the crontab's current lines.
-
 internal import Fields
 internal import Manifests
 package import Vocabulary
@@ -32,9 +30,7 @@ package struct EarlierImport {
     private let jobs: [Job]
     private let prefix: String
 
-    /// - Parameters:
-    ///   - listings: Jobs as the API lists them, whether imported or not.
-    ///   - options: The options of the current import.
+    /// Finds the jobs among `listings`, which are jobs as the API lists them, imported or not.
     package init(_ listings: [Value], _ options: CrontabOptions) {
         prefix = options.prefix
         jobs = listings.compactMap { listing in

@@ -1,6 +1,4 @@
-// Recognizes the end of a crontab's line that sends its output elsewhere.
-
-/// A final `> /dev/null 2>&1` or `>> app.log`, which would leave the run's log empty.
+/// The end of a line such as `> /dev/null 2>&1` or `>> app.log`, which leaves the run's log empty.
 struct OutputRedirection {
     /// Only so many characters are searched, which bounds the time that the pattern takes.
     private static let searchedLength = 300

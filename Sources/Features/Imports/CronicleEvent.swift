@@ -1,5 +1,3 @@
-// Imports Cronicle events.
-
 internal import Vocabulary
 
 /// Translates the events of Cronicle's shell and URL plugins.

@@ -1,6 +1,4 @@
-// The ways in which an imported job may behave differently from the original.
-
-/// A kind of behavior change; users accept it by its raw value.
+/// A way in which an imported job behaves unlike the original; users accept it by its raw value.
 package enum Difference: String, CaseIterable, Sendable {
     /// The job loses its image or root directory, and whatever its Pod provided.
     case image

@@ -1,5 +1,3 @@
-// Imports Dkron jobs.
-
 internal import Documents
 package import Vocabulary
 

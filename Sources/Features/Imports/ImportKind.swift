@@ -1,5 +1,3 @@
-// The schedulers whose exports can be imported.
-
 package import CronEval
 internal import Documents
 internal import Manifests
@@ -85,13 +83,9 @@ package enum ImportKind: String, CaseIterable, Sendable {
 
     /// Translates and validates an export.
     ///
-    /// - Parameters:
-    ///   - text: The export, or `nil` to read systemd units in place.
-    ///   - path: The path of the export, a directory of units, or a timer in such a directory.
-    ///   - files: Access to the files around `path`.
-    ///   - options: The options that apply to all jobs.
-    ///   - zones: The time zones for validating schedules.
-    /// - Returns: The translated jobs.
+    /// `text` is the export, or `nil` to read systemd units in place from `files`. `path` is that
+    /// of the export, of a directory of units, or of a timer in such a directory.
+    ///
     /// - Throws: If `text` is not in one of this scheduler's formats.
     package func plan(
         of text: String?,

@@ -1,5 +1,3 @@
-// Checks imported jobs against the existing state of their tenant.
-
 internal import Manifests
 package import Vocabulary
 

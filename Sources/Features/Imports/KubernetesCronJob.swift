@@ -1,5 +1,3 @@
-// Imports Kubernetes CronJobs.
-
 internal import Vocabulary
 
 /// Translates a CronJob into a Pod, a container, or a command without its image.

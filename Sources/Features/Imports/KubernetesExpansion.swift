@@ -1,5 +1,3 @@
-// References to variables in a container's command and environment.
-
 internal import Vocabulary
 
 /// Expands `$(NAME)` for one container in a single pass, without rescanning substituted text.

@@ -1,10 +1,8 @@
-// The spec paths that imported fields are written to.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Dotted paths of a job's fields, as manifests spell them.
+/// The dotted paths that imported fields are written to, as manifests spell them.
 enum SpecPath {
     static let timeZone = JobSpec.name(of: \.timeZone)
     static let firstDay = ScheduleRules.name(of: \.bounds.first)

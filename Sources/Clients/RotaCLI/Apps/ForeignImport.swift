@@ -1,5 +1,3 @@
-// Imports the jobs of another scheduler: reports on each field, then applies the jobs.
-
 internal import API
 internal import Manifests
 internal import Platform
@@ -9,6 +7,8 @@ internal import Imports
 internal import Vocabulary
 
 /// The `job import KIND` commands, except the one for crontabs.
+///
+/// Each reports on every field of another scheduler's jobs, and then applies the jobs.
 struct ForeignImport: CommandHandler {
     static let acceptOption = Option.repeated(
         "accept",

@@ -1,9 +1,7 @@
-// The report on jobs imported from another scheduler, with the most serious cases first.
-
 internal import Imports
 internal import Vocabulary
 
-/// A report of how each field is imported, ending with a line of totals.
+/// A report of how each field is imported, with the most serious cases first and the totals last.
 struct ImportReport {
     /// Longer paths of fields are not aligned with the others.
     private static let pathWidthLimit = 40

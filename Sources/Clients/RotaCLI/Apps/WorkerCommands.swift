@@ -5,8 +5,6 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands under `rota worker`.
-///
-/// An app is the application to which workers belong, and a build is its release number.
 struct WorkerCommands: CommandHandler {
     static let worker = Noun.worker.argument("The worker's name, as shown by worker list")
 

@@ -1,11 +1,9 @@
-// Summarizes what a backup contains and lacks, in human- and machine-readable form.
-
 internal import API
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Adds up the counts in the pages of a backup, each of which is one response from the master.
+/// Adds up what the pages of a backup contain and lack; each page is one response from the master.
 ///
 /// Secrets stay encrypted in a backup. A recovery file is the separate key file that decrypts them.
 struct BackupSummary {

@@ -1,12 +1,12 @@
-// Downloads a cluster's data into a file, one page (API response) at a time, and restores it.
-
 internal import ClusterAccess
 internal import API
 internal import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// Commands that back up and restore a whole cluster; only masters interpret the pages.
+/// Commands that back up and restore a whole cluster, one page (API response) at a time.
+///
+/// Only masters interpret the pages.
 struct ClusterBackup: CommandHandler {
     static let recoveryFile = Option.file(
         "recovery-file",

@@ -1,5 +1,3 @@
-// Imports calendars from iCalendar files, including holidays and make-up workdays.
-
 internal import API
 internal import CommandTable
 internal import CronEval
@@ -7,7 +5,7 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The command `calendar import`.
+/// The command `calendar import`, which reads holidays and make-up workdays from an iCalendar file.
 struct CalendarImport: CommandHandler {
     /// The maximum number of notes about a file that are printed individually.
     private static let shownNotes = 10

@@ -1,12 +1,10 @@
-// Commands that show a year of a calendar and test whether it includes a day.
-
 internal import API
 internal import CommandTable
 internal import CronEval
 internal import Manifests
 internal import Vocabulary
 
-/// Commands about calendars.
+/// Commands that show a year of a calendar, and test whether it includes a day.
 struct Calendars: CommandHandler {
     let session: Session
 

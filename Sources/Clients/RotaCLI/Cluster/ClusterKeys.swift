@@ -1,10 +1,10 @@
-// Rotates the keys that encrypt traffic between members: add a key, use it, remove the old one.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The `cluster key` commands, each of which prints the next step.
+/// The `cluster key` commands, which rotate the keys that encrypt traffic between members.
+///
+/// The steps are to add a key, use it, and remove the old one. Each command prints the next step.
 struct ClusterKeys: CommandHandler {
     /// The number of polls for a new key before reporting which members still lack it.
     private static let pollLimit = 40

@@ -1,10 +1,8 @@
-// Reports the health of every node and master in the cluster.
-
 internal import API
 internal import Gossip
 internal import Vocabulary
 
-/// The command `cluster status`.
+/// The command `cluster status`, which reports the health of every node and master.
 struct ClusterStatus: CommandHandler {
     let session: Session
 

@@ -1,13 +1,9 @@
-// Commands that manage the user's saved clusters and select the current one.
-
 internal import ClusterAccess
 internal import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// The `context` commands, which work on the local context file.
-///
-/// A context is a named connection: master URLs, and optionally a tenant, token and CA certificate.
+/// The `context` commands, which manage the user's saved clusters in the local context file.
 struct Contexts: CommandHandler {
     static let invitation = Option.text(
         "invitation",

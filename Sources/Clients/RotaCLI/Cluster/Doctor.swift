@@ -1,11 +1,9 @@
-// Runs the health checks and prints each finding with its fix.
-
 internal import API
 internal import CommandTable
 internal import Fields
 internal import Vocabulary
 
-/// The command `doctor`.
+/// The command `doctor`, which runs the health checks and prints each finding with its fix.
 struct Doctor: CommandHandler {
     private static let statusWidth = 6
     private static let checkWidth = 13

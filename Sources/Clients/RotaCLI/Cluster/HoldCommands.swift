@@ -1,10 +1,8 @@
-// `rota cluster hold` and `rota cluster release`.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Holds and releases the whole cluster.
+/// The commands `cluster hold` and `cluster release`.
 struct HoldCommands: CommandHandler {
     static let reason = Option.reason("Why; the status shows it to all tenants")
 

@@ -1,5 +1,3 @@
-// Creates and accepts invitations: strings with a cluster's address and certificate fingerprint.
-
 internal import API
 internal import ClusterAccess
 internal import CommandTable

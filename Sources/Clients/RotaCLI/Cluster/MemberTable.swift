@@ -1,10 +1,8 @@
-// The member table shared by the node and cluster commands.
-
 internal import API
 internal import Gossip
 internal import Vocabulary
 
-/// The columns of a table of cluster members.
+/// The columns of the table of members that the node and cluster commands share.
 enum MemberTable {
     private typealias Field = ListColumn<MemberView>
 

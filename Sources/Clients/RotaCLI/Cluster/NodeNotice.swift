@@ -1,10 +1,8 @@
-// Warnings about node names and tags that match no node.
-
 internal import API
 internal import Fields
 internal import Vocabulary
 
-/// Warns when a job selects nodes that do not exist, which suggests a typo.
+/// Warns about node names and tags that match no node, which suggests a typo.
 enum NodeNotice {
     /// Warns about unknown `nodes` in a filter that matched nothing.
     static func warnIfUnknown(nodes: [String], _ session: Session) async {

@@ -1,12 +1,10 @@
-// Prints an overview of the cluster's health.
-
 internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Messages
 internal import Vocabulary
 
-/// The command `status`.
+/// The command `status`, which prints an overview of the cluster's health.
 struct Status: CommandHandler {
     let session: Session
 

@@ -1,5 +1,3 @@
-// Imports a crontab: reports on each line, asks for confirmation, then applies the jobs.
-
 internal import API
 internal import CommandTable
 internal import CronEval
@@ -8,7 +6,7 @@ internal import Imports
 internal import Manifests
 internal import Vocabulary
 
-/// The command `job import crontab`.
+/// The command `job import crontab`: reports on each line, asks, and then applies the jobs.
 struct CrontabImport: CommandHandler {
     let session: Session
 

@@ -37,8 +37,6 @@ extension CrontabPlan {
     }
 
     /// Notes on differences from cron and on required host rules; empty if there are no jobs.
-    ///
-    /// The host rule is a node's own configuration of what jobs may do on its machine.
     var remarks: String {
         guard !jobs.isEmpty else { return "" }
         var text = ""

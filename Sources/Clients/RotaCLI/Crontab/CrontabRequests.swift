@@ -1,11 +1,9 @@
-// Sends a crontab's jobs to the cluster in batches, after a dry run.
-
 internal import API
 internal import Crontab
 internal import Manifests
 internal import Vocabulary
 
-/// The API requests that validate, add and prune the jobs of a crontab import.
+/// The API requests that validate, add and prune the jobs of a crontab import, in batches.
 struct CrontabRequests: CommandHandler {
     /// The limits for one request; masters accept 10,000 manifests and a few MiB.
     private static let batchCount = 1_000

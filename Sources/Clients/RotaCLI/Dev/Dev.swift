@@ -1,12 +1,10 @@
-// Runs a development cluster in the foreground.
-
 internal import ClusterAccess
 internal import CommandTable
 internal import HTTPService
 internal import Platform
 internal import Vocabulary
 
-/// The command `dev`, which starts a master and nodes (the members) and restarts any that die.
+/// The command `dev`, which runs a master and nodes in the foreground, and restarts any that die.
 struct Dev: Sendable {
     private static let examples = Option.flag(
         "examples",

@@ -1,9 +1,7 @@
-// An alert in the terminal of `rota dev`.
-
 internal import Messages
 package import Vocabulary
 
-/// Formats webhook messages for the terminal.
+/// Formats alerts, which arrive as webhook messages, for the terminal of `rota dev`.
 package enum DevAlert {
     /// Returns one line for a webhook's `body`, prefixed with the tenant unless it is the default.
     package static func line(of body: Value) -> String {

@@ -1,5 +1,3 @@
-// Sets up the files and example jobs of the `rota dev` cluster.
-
 internal import API
 internal import Manifests
 internal import Platform

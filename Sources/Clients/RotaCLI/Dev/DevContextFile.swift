@@ -1,11 +1,9 @@
-// How other terminals find a running `rota dev`.
-
 internal import ClusterAccess
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A file with the connection settings (context) of the cluster that `rota dev` runs.
+/// A file with the context by which other terminals find a running `rota dev`.
 ///
 /// It is valid only while the lock file next to it is held, so a killed process leaves no stale
 /// context behind.

@@ -1,8 +1,6 @@
-// The example manifests that `rota dev --examples` loads.
-
 internal import Vocabulary
 
-/// Manifests whose tasks need nothing but a shell.
+/// The manifests that `rota dev --examples` loads, whose tasks need nothing but a shell.
 package enum DevExamples {
     /// The jobs that are started immediately, so that there are runs to look at.
     package static let firstStarts = ["hello", "orders/extract", "backup"]

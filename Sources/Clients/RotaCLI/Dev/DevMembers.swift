@@ -1,11 +1,7 @@
-// The processes of `rota dev`.
-
 internal import Platform
 internal import Vocabulary
 
-/// Starts and stops the master and nodes of the local test cluster; none outlives this process.
-///
-/// Each node starts a runner, a separate process that executes its tasks.
+/// Starts and stops the master and nodes of `rota dev`; none outlives this process.
 actor DevMembers {
     private static let timeout = Duration.seconds(30)
     private static let pollInterval = Duration.milliseconds(20)

@@ -1,5 +1,3 @@
-// The layout of the development cluster.
-
 package import ClusterAccess
 
 /// The files, ports and command lines of the cluster of `rota dev`, computed without I/O.

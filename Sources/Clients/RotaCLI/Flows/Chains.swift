@@ -1,10 +1,8 @@
-// Commands that show, retry and kill chains, and that approve or refuse runs.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands that act on one scheduled time of a chain: a job and the jobs that run after it.
+/// Commands that show, retry and kill one scheduled time of a chain, and approve or refuse runs.
 struct Chains: CommandHandler {
     static let scheduledTime = TimeOption.past(
         "at",

@@ -1,10 +1,8 @@
-// Renders a graph of jobs as text, Graphviz DOT or SVG; pure.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Draws a ``GraphView``.
+/// Draws a ``GraphView`` as text, Graphviz DOT or SVG; pure.
 struct GraphRenderer {
     struct Job {
         let name: String

@@ -5,8 +5,6 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The commands `run retry --plan` and `run mark`.
-///
-/// A run's chain consists of the jobs that dependencies link to it, for the same scheduled time.
 struct Repairs: CommandHandler {
     static let again = Option.flag(
         "again",

@@ -1,12 +1,10 @@
-// Prints a job's daily statistics, with sparklines.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// The command `job stats`.
+/// The command `job stats`, which prints a job's daily statistics with sparklines.
 struct JobStats: CommandHandler {
     static let days = Option.number(
         "days",

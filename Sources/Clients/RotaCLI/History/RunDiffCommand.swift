@@ -1,10 +1,8 @@
-// Compares a run with another, by default the last successful one.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The command `run diff`.
+/// The command `run diff`, which compares a run with another, by default the last successful one.
 struct RunDiffCommand: CommandHandler {
     static let other = Argument(
         "OTHER",

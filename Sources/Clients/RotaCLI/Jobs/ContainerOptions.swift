@@ -1,11 +1,9 @@
-// Converts container options to the `container` field of a job spec.
-
 internal import CommandTable
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Builds container tasks from `job add`'s options.
+/// Builds the `container` field of a job's spec from `job add`'s options.
 enum ContainerOptions {
     static let image = Option.text("image", "IMAGE", "Run in a container of this image")
     private static let mount = Option.repeated(

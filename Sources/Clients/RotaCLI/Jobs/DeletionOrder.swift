@@ -1,10 +1,8 @@
-// Computes an order in which jobs can be deleted one by one; pure.
-
 internal import API
 internal import Fields
 internal import Vocabulary
 
-/// Orders jobs for deletion, because a master refuses to delete a job that another depends on.
+/// Orders jobs for deletion, as a master refuses to delete a job that another depends on; pure.
 enum DeletionOrder {
     /// Reorders `names` only as needed to put each job after its dependents.
     ///

@@ -1,12 +1,10 @@
-// Adds, renames and deletes jobs, which need more handling than other objects.
-
 internal import API
 internal import CommandTable
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that change jobs.
+/// Commands that add, rename and delete jobs, which need more handling than other objects.
 struct JobEditing: CommandHandler {
     static let newName = Argument("NEW", "The job's new name")
     private static let noun = ObjectNoun(.job)

@@ -1,5 +1,3 @@
-// Shows a job's version history, and rolls back to an earlier version.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary

@@ -1,5 +1,3 @@
-// Commands that start, schedule and end pauses.
-
 internal import API
 internal import CommandTable
 internal import CronEval
@@ -8,8 +6,7 @@ internal import Vocabulary
 
 /// The commands `job pause`, `job resume` and `job reopen`.
 ///
-/// Pausing a job interrupts its chain, the jobs that run after one another for a scheduled time. A
-/// serial chain processes only one scheduled time at once.
+/// Pausing a job interrupts its chain. A serial chain processes only one scheduled time at once.
 struct PauseCommands: CommandHandler {
     static let reason = Option.reason("The reason for the pause, shown to other users")
     /// The options `--from`, `--until` and `--for`, which set when the pause starts and ends.

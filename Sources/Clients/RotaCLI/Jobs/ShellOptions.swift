@@ -1,10 +1,8 @@
-// Converts command options to the `shell` field of a job spec.
-
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Builds shell tasks from `job add`'s options.
+/// Builds the `shell` field of a job's spec from `job add`'s options.
 enum ShellOptions {
     /// A shell command line, a program with its arguments, or the text of a script.
     enum Command {

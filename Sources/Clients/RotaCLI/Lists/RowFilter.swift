@@ -1,12 +1,11 @@
-// Client-side `--filter` by column, for lists that masters do not filter.
-
 internal import CommandTable
 internal import Vocabulary
 
-/// A set of terms that a row must all match, in the syntax of job filters; pure.
+/// The terms of `--filter` that a row must all match, for lists that masters do not filter; pure.
 ///
-/// `COLUMN:a,b` matches either value in that column, `name:` matches a prefix or a pattern, and a
-/// plain word matches any cell that contains it. A leading `-` negates a term; quotes keep spaces.
+/// The syntax is that of job filters. `COLUMN:a,b` matches either value in that column, `name:`
+/// matches a prefix or a pattern, and a plain word matches any cell that contains it. A leading `-`
+/// negates a term; quotes keep spaces.
 struct RowFilter {
     private typealias Test = ([Cell]) -> Bool
 

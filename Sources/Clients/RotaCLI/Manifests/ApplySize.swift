@@ -1,5 +1,3 @@
-// Handles sets of manifests that are too large for one apply.
-
 internal import API
 internal import Manifests
 internal import Vocabulary

@@ -1,10 +1,8 @@
-// Scripts and files that a manifest names by `{file: PATH}`.
-
 internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Reads the files that one manifest attaches to its job.
+/// Reads the scripts and files that one manifest attaches to its job by `{file: PATH}`.
 ///
 /// The manifest's author may not be the user who applies it, and anyone who can read the job sees
 /// its files. Paths therefore must not leave the manifest's folder, follow a symlink, or name a

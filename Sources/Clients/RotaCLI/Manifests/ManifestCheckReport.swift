@@ -1,12 +1,10 @@
-// `rota apply --check`: validates manifests without contacting a cluster.
-
 internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// The result of validating manifest files.
+/// The result of `rota apply --check`, which validates manifests without contacting a cluster.
 struct ManifestCheckReport {
     /// A validation error and its location.
     struct ValidationError {

@@ -1,12 +1,10 @@
-// Exports a tenant as manifests.
-
 internal import API
 internal import CommandTable
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The `export` command, which writes kinds in dependency order and sorts each kind by name.
+/// The `export` command, which writes a tenant as manifests, in dependency order and then by name.
 struct ManifestExport {
     private let session: Session
     /// Exports only the objects applied with this `--set` name; `nil` exports everything.

@@ -30,9 +30,7 @@ extension ChannelSpec: CommandCustomizingSpec {
     }
 }
 
-/// Commands that set up channels: destinations for alerts, such as a chat or a mail server.
-///
-/// A channel receives alerts only if a policy, a rule that selects problems to report, names it.
+/// Commands that set up channels, which receive alerts only if a policy names them.
 struct Channels: CommandHandler {
     /// Options that each set the channel field of the same name.
     private static let fieldOptions: [Option] = [

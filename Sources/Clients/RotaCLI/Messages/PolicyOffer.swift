@@ -1,12 +1,10 @@
-// The suggested default policy, which alerts on everything that keeps work from running.
-
 internal import API
 internal import Fields
 internal import Gossip
 internal import Messages
 internal import Vocabulary
 
-/// Chooses the incident kinds of the alert policy that `channel add` offers to create.
+/// The policy that `channel add` offers, which alerts on everything that keeps work from running.
 enum PolicyOffer {
     /// Returns the incident kinds for a new policy; a master of 0.2.0 supports fewer.
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {

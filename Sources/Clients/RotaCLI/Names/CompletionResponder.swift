@@ -1,9 +1,7 @@
-// Responds to the shell's completion requests.
-
 internal import CommandTable
 internal import Vocabulary
 
-/// Prints the completion candidates for a partial command line.
+/// Prints the shell's completion candidates for a partial command line.
 enum CompletionResponder {
     /// Marks an argument as completing to the field names of a tenant's spec, which needs no
     /// master.

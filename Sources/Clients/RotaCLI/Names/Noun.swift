@@ -1,5 +1,3 @@
-// The kinds of resources that command arguments can name.
-
 internal import API
 package import CommandTable
 package import Manifests

@@ -1,5 +1,3 @@
-// Resolves a job's name to one of its runs.
-
 internal import API
 internal import Vocabulary
 

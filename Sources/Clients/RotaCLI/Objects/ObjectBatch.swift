@@ -1,11 +1,9 @@
-// Changes several objects of one kind: all of them, or none.
-
 internal import API
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The objects that one command changes.
+/// The objects of one kind that a command changes: all of them, or none.
 struct ObjectBatch {
     let noun: ObjectNoun
     let names: [String]

@@ -35,7 +35,6 @@ extension ObjectNoun {
         )
     }
 
-    /// The name argument of `add`.
     var newName: Argument {
         Argument("NAME", "The new \(word)'s name; use slashes to group names", count: .optional)
     }

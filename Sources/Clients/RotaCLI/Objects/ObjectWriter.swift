@@ -1,5 +1,3 @@
-// Sends changed specs to a master.
-
 internal import API
 internal import Manifests
 internal import Vocabulary

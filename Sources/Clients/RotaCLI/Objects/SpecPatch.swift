@@ -1,16 +1,13 @@
-// The `KEY=VALUE` edits of `add` and `set`.
-//
-// Each value is parsed according to its field's `Shape`, which describes what the field accepts.
-
 internal import CommandTable
 internal import Documents
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Builds merge patches (RFC 7396) for documents with the given `fields`.
+/// Builds merge patches (RFC 7396) from the `KEY=VALUE` edits of `add` and `set`.
 ///
-/// Unknown names and values pass through: a newer master may accept them, or will suggest a fix.
+/// Each value is parsed by the `Shape` of its field in `fields`. Unknown names and values pass
+/// through: a newer master may accept them, or will suggest a fix.
 struct SpecPatch {
     /// The patch builder for tenants, which treats quotas and defaults as top-level keys.
     static let ofTenants = Self(

@@ -1,5 +1,3 @@
-// `rota login` and `rota logout`.
-
 internal import API
 internal import ClusterAccess
 internal import CommandTable
@@ -7,7 +5,7 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Gets a personal token through a browser and keeps it in a context, or revokes it.
+/// The commands `login` and `logout`, which get or revoke the personal token of a context.
 struct Logins: CommandHandler {
     static let noBrowser = Option.flag("no-browser", "Only print the link, and open no browser")
     /// How many polls in a row, a second apart, may find no master.

@@ -1,11 +1,9 @@
-// The `token` commands with `--personal`.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands about the tokens that act as the calling user.
+/// The `token` commands with `--personal`, whose tokens act as the calling user.
 struct PersonalTokens: CommandHandler {
     let session: Session
 

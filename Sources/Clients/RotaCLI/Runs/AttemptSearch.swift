@@ -1,9 +1,7 @@
-// Finds an attempt among runs and pending starts, which no node has claimed yet.
-
 internal import API
 internal import Vocabulary
 
-/// Searches for a given attempt, or a later attempt, at one scheduled time of a job.
+/// Searches runs and pending starts for an attempt, or a later one, at a job's scheduled time.
 struct AttemptSearch {
     enum SearchResult {
         case run(RunID)

@@ -1,5 +1,3 @@
-// Starts runs for past scheduled times.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary

@@ -1,11 +1,9 @@
-// Kills runs, and cancels pending starts: requests to run a job that no node has claimed yet.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// The commands `run kill` and `job cancel`.
+/// The commands `run kill` and `job cancel`, which kill runs and cancel pending starts.
 struct KillCommands: CommandHandler {
     static let grace = Option.duration(
         "grace",

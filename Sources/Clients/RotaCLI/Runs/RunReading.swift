@@ -6,8 +6,6 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that read runs.
-///
-/// A sharded job has several parallel runs, its shards, for each scheduled time.
 struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption.past("from", "The same as --since")

@@ -1,11 +1,9 @@
-// Starts runs and waits for their outcomes.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that submit starts: requests that become runs once a node claims them.
+/// Commands that submit starts, which become runs once a node claims them, and wait for outcomes.
 struct StartCommands: CommandHandler {
     static let follow = Option.flag("follow", short: "f", "Show the run's output until it ends")
     static let wait = Option.flag(

@@ -1,9 +1,7 @@
-// Prints the outcome of a start (a request to run a job) for `--wait` and `--follow`.
-
 internal import API
 internal import Vocabulary
 
-/// The final outcome of a start, after all its attempts.
+/// The final outcome of a start after all its attempts, which `--wait` and `--follow` print.
 enum StartOutcome {
     /// The last attempt of a single run.
     case run(Encoded<RunView>)

@@ -1,9 +1,7 @@
-// Warnings for a run that is no longer open but whose task may still be running.
-
 internal import API
 internal import Vocabulary
 
-/// A master's report on a run whose termination is unconfirmed.
+/// A master's report on a run that is no longer open, but whose task may still be running.
 struct UnconfirmedEndWarning {
     let id: String
     let state: String

@@ -1,5 +1,3 @@
-// Lists pending starts: requests to run a job that no node has claimed yet.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary

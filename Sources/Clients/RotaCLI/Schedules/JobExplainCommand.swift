@@ -1,5 +1,3 @@
-// Explains a schedule in words, given an expression or a job's name.
-
 internal import API
 internal import CommandTable
 internal import CronEval
@@ -7,7 +5,7 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The command `job explain`.
+/// The command `job explain`, which puts an expression or a job's schedule into words.
 struct JobExplainCommand: CommandHandler {
     /// The explanation of one schedule.
     private struct Explanation {

@@ -1,11 +1,10 @@
-// Evaluates schedule queries in bulk, with one JSON line per query and per result.
-
 internal import CronEval
 internal import Vocabulary
 
 /// Evaluates lines such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 ///
-/// Parsed schedules are cached, so that a repeated expression costs only the search.
+/// Each gets one JSON line as its result. Parsed schedules are cached, so that a repeated
+/// expression costs only the search.
 struct ScheduleBatch {
     private typealias ValidationError = ScheduleBatchQuery.ValidationError
 

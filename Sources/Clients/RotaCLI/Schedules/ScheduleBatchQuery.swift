@@ -1,8 +1,6 @@
-// One line of `rota job next --batch`.
-
 internal import Vocabulary
 
-/// A schedule query such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
+/// A line of `job next --batch`, like `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 struct ScheduleBatchQuery {
     /// The reason a line is invalid.
     struct ValidationError: Error {

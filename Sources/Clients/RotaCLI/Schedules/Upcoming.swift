@@ -1,10 +1,8 @@
-// Shows upcoming starts, and explains why a job did or did not run.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The commands `next` and `why`.
+/// The commands `next` and `why`, which show what starts next, and why a job did or did not run.
 struct Upcoming: CommandHandler {
     static let end = TimeOption.future("until", "Only starts up to this time, such as 06:00")
     static let dueTime = TimeOption.past("at", "The scheduled time to explain, such as 06:00")

@@ -13,11 +13,9 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
     case notFound = 3
     case notAllowed = 4
     case conflict = 5
-    /// The run waited for did not succeed.
     case runFailed = 6
     case timedOut = 7
     case unreachable = 8
-    /// Refused by a safety check.
     case refused = 9
     /// A killed run is considered ended, but its task may still be running.
     case unconfirmed = 10

@@ -1,5 +1,3 @@
-// Requests to masters over the HTTP client.
-
 internal import HTTPClient
 internal import Synchronization
 

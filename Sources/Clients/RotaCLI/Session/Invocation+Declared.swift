@@ -16,7 +16,6 @@ extension Invocation {
     /// Returns the value of a required `argument`.
     func value(_ argument: Argument) -> String { values(argument).first ?? "" }
 
-    /// The required argument `JOB`.
     var job: String { value(RotaTable.jobName) }
 
     /// The id of the command's run, already resolved if the user gave a job's name.

@@ -1,5 +1,3 @@
-// The masters that a context has learned of from its cluster.
-
 internal import API
 internal import ClusterAccess
 internal import Platform

@@ -1,5 +1,3 @@
-// The forms a result may be printed in.
-
 internal import API
 package import CommandTable
 package import Vocabulary

@@ -1,13 +1,11 @@
-// Read-your-writes consistency: caches the revision of the last change for a minute.
-
 internal import ClusterAccess
 internal import Platform
 internal import Vocabulary
 
-/// Caches the revision of this user's last change, per cluster and tenant.
+/// Caches the revision of this user's last change for a minute, per cluster and tenant.
 ///
-/// A revision numbers a state of the cluster's job list. It is sent as `Rota-Min-Revision`, so that
-/// a lagging master catches up first. Cache errors never fail a command; a response may be stale.
+/// It is sent as `Rota-Min-Revision`, so that a lagging master catches up and users read their own
+/// writes. Cache errors never fail a command; a response may be stale.
 package struct RevisionCache: Sendable {
     /// The number of hash values, which is too small to identify a token.
     private static let tokenHashCount: UInt64 = 65_536

@@ -16,14 +16,10 @@ extension Session {
         throw noun.missing(name)
     }
 
-    /// Asks for confirmation, deletes the object `title`, and reports the deletion.
+    /// Asks for confirmation, deletes the object `title`, such as `user/ada`, and reports that.
     ///
-    /// - Parameters:
-    ///   - title: The object's kind and name, such as `user/ada`.
-    ///   - belongings: A description of what is deleted with the object.
-    ///   - request: The delete request.
-    ///   - client: A client to use instead of the session's.
-    /// - Returns: The master's response.
+    /// `belongings` says what is deleted with the object, and `client` replaces the session's.
+    ///
     /// - Throws: If the user does not confirm, or the master rejects the request.
     @discardableResult
     func delete<Response>(

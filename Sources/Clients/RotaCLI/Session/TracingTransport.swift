@@ -1,8 +1,6 @@
-// Logs each request and its outcome for `--verbose`.
-
 internal import Vocabulary
 
-/// Writes a line to standard error before each request, and one after it.
+/// Writes a line to standard error before each request and one after it, for `--verbose`.
 ///
 /// Headers and bodies are never shown: they hold tokens and secrets.
 struct TracingTransport: APITransport {

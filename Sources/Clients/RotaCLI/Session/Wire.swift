@@ -1,10 +1,8 @@
-// JSON and YAML as this program reads and writes them.
-
 internal import Documents
 internal import Manifests
 package import Vocabulary
 
-/// Encodes and decodes the documents exchanged with masters and users.
+/// Encodes and decodes the JSON and YAML exchanged with masters and users.
 package enum Wire {
     /// The parse limit, which exceeds the request limit so that oversized input can be measured.
     private static let byteLimit = 64 << 20

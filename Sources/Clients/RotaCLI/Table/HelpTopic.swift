@@ -1,5 +1,3 @@
-// The general topics of `rota help`.
-
 /// What `rota help` explains besides commands.
 package enum HelpTopic: String, CaseIterable {
     case exitCodes = "exit-codes"

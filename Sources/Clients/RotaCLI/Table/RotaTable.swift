@@ -1,5 +1,3 @@
-// The command table of `rota`.
-
 package import CommandTable
 internal import Manifests
 internal import Vocabulary

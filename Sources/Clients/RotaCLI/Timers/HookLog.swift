@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// Lists the recent requests to a job's webhook.
 ///
-/// The column TIMER has the key of the timer, a one-off start of the job, that holds a request.
+/// The column TIMER has the key of the timer that holds a request.
 struct HookLog: CommandHandler {
     static let result = Option.text(
         "result",

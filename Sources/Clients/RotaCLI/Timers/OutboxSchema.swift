@@ -1,9 +1,7 @@
-// The command that prints the tables which an application's database needs.
-
 internal import CommandTable
 internal import Vocabulary
 
-/// `rota outbox schema`.
+/// The command `outbox schema`, which prints the tables that an application's database needs.
 struct OutboxSchema: CommandHandler {
     private enum Database: String, CaseIterable {
         case postgresql, mariadb, sqlite

@@ -1,15 +1,13 @@
-// The commands that cancel, retry, start or rerun timers, by key or by filter.
-
 import API
 internal import CommandTable
 internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// Applies one action to the timers that are named, or to all that pass the filters.
+/// Cancels, retries, starts or reruns the timers that are named, or all that pass the filters.
 ///
-/// A timer is a one-off start of a job, with a key that the application chooses. Restoring a backup
-/// marks overdue timers as failed. They may have run since, so retrying them needs confirmation.
+/// Restoring a backup marks overdue timers as failed. They may have run since, so retrying them
+/// needs confirmation.
 struct TimerChanges: CommandHandler {
     /// What a command does, and to timers in which states.
     struct Action {

@@ -1,5 +1,3 @@
-// The options that select timers (one-off starts of a job) for listing or changing in bulk.
-
 import API
 import CommandTable
 import Fields

@@ -1,5 +1,3 @@
-// Parses the times that users type.
-
 internal import CronEval
 package import Vocabulary
 

@@ -1,8 +1,8 @@
-// Translates a systemd service's commands into one shell script.
-
 internal import Vocabulary
 
-/// Writes each command so that its program gets exactly the arguments that systemd would pass.
+/// Translates a systemd service's commands into one shell script.
+///
+/// Each program gets exactly the arguments that systemd would pass.
 ///
 /// - SeeAlso: systemd.service(5), "Command lines".
 struct ServiceCommands {

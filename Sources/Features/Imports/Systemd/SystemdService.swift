@@ -1,9 +1,7 @@
-// Translates the user, environment and timeouts of a timer's service.
-
 internal import Manifests
 internal import Vocabulary
 
-/// Imports the service that a systemd timer starts as a shell task.
+/// Imports the service that a systemd timer starts as a shell task, with its user and timeouts.
 ///
 /// - SeeAlso: systemd.service(5), systemd.exec(5), systemd.kill(5).
 enum SystemdService {

@@ -1,8 +1,6 @@
-// Converts systemd's `OnCalendar` expressions to cron.
-
 internal import Vocabulary
 
-/// Parses systemd's calendar events, and writes the equivalent cron expressions.
+/// Parses systemd's calendar events (`OnCalendar`), and writes the equivalent cron expressions.
 ///
 /// - SeeAlso: systemd.time(7).
 enum SystemdTime {

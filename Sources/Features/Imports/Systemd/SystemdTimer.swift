@@ -1,5 +1,3 @@
-// Imports systemd timers.
-
 internal import Vocabulary
 
 /// Translates a timer unit and its service into a job, recording differences in behavior.

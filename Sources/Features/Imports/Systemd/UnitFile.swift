@@ -1,8 +1,6 @@
-// Parses systemd unit files.
-
 internal import Vocabulary
 
-/// One unit with its drop-ins.
+/// One parsed systemd unit with its drop-ins.
 ///
 /// - SeeAlso: systemd.syntax(7).
 struct UnitFile {

@@ -1,5 +1,3 @@
-// Unit names: templates, instances and specifiers.
-
 /// The name of a systemd unit, such as `dump@shop.timer`.
 ///
 /// - SeeAlso: systemd.unit(5).

@@ -1,5 +1,3 @@
-// Splits a value in a systemd unit into words, resolving quotes and escapes.
-
 /// Splits command lines and variable lists by systemd's quoting rules.
 ///
 /// - SeeAlso: systemd.syntax(7), "Quoting".

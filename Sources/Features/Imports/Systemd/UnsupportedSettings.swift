@@ -1,5 +1,3 @@
-// Unit settings that Rota has no equivalent for, and the effect of dropping them.
-
 internal import Vocabulary
 
 /// Reports how an imported systemd service behaves without the settings that Rota lacks.

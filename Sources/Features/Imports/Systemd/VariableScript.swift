@@ -1,6 +1,4 @@
-// A helper script that gives an imported service the same variables as systemd would.
-
-/// A script for `sh` and any POSIX `awk` that loads environment files.
+/// A script for `sh` and any POSIX `awk` that loads environment files as systemd would.
 ///
 /// It runs on the node before each command, because these files differ between hosts and hold
 /// passwords that must not appear in a job. Sourcing them would execute what systemd only parses.

@@ -1,8 +1,6 @@
-// Converts other schedulers' names to the character set of Rota's names.
-
 internal import Vocabulary
 
-/// Transliterates any string into a valid name.
+/// Transliterates any string, such as another scheduler's name for a job, into a valid name.
 package enum ForeignName {
     private static let lengthLimit = 80
     private static let spellings = table(

@@ -1,8 +1,6 @@
-// Lenient URLs, as Go and Node accept them.
-
 internal import Vocabulary
 
-/// A URL that may have a password, blanks, and letters beyond ASCII.
+/// A URL that may have a password, blanks, and letters beyond ASCII, as Go and Node accept it.
 package struct ForeignURL: Sendable {
     /// The placeholder for a password in responses.
     package static let mask = "xxxxx"

@@ -1,8 +1,8 @@
-// Converts schedules of Go's robfig/cron library, which Kubernetes and Dkron use.
-
 internal import Vocabulary
 
-/// Rewrites the parts of a schedule that robfig/cron and Rota interpret differently.
+/// Rewrites the parts of a schedule that Go's robfig/cron and Rota interpret differently.
+///
+/// Kubernetes and Dkron use that library.
 ///
 /// - SeeAlso: robfig/cron 3.0, `parser.go` and `spec.go`.
 enum GoSchedule {

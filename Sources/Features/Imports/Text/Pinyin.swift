@@ -1,7 +1,6 @@
-// Pinyin readings of common Chinese characters.
-
-/// The first `kMandarin` reading, without its marks, of each character of GB 2312 and of the first
-/// level of Big5.
+/// The pinyin of common Chinese characters: those of GB 2312 and of the first level of Big5.
+///
+/// Each has its first `kMandarin` reading, without its marks.
 ///
 /// Imported jobs' names derive from this table, so a change would break matching on reimport.
 ///

@@ -1,8 +1,6 @@
-// Parses durations and sizes that have fractions or other programs' units.
-
 internal import Vocabulary
 
-/// Converts Go and systemd quantities to Rota's notation; zero and `infinity` become null.
+/// Converts Go and systemd durations and sizes to Rota's notation; zero and `infinity` become null.
 enum Quantity {
     private typealias Units = [(names: [String], factor: Double)]
 

@@ -1,9 +1,7 @@
-// Extracts the rows of selected tables from an SQL dump.
-
 internal import Documents
 internal import Vocabulary
 
-/// Parses `CREATE TABLE`, `INSERT` and `COPY` statements without executing them.
+/// Reads the rows of some tables from `CREATE TABLE`, `INSERT` and `COPY`, without executing them.
 struct SQLDump {
     private typealias Tokens = ArraySlice<SQLTokens.Token>
 

@@ -1,6 +1,4 @@
-// A tokenizer for MySQL and PostgreSQL dumps.
-
-/// Divides a dump into statements, without comments.
+/// Divides a MySQL or PostgreSQL dump into statements of tokens, without comments.
 struct SQLTokens {
     enum Token: Equatable {
         /// A keyword, a number or a name in backticks, lowercased.
