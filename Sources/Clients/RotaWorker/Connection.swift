@@ -1,14 +1,15 @@
-// The HTTP client with which a worker (an application that executes runs) calls Rota's nodes.
-
 internal import Foundation
 internal import HTTPClient
 internal import Synchronization
 
-/// Where the nodes are, and the worker's token.
+/// The HTTP client with which a worker calls Rota's nodes: their addresses, and the token.
 public struct Connection: Sendable {
     /// For so long, every connection of this process tries a node that has failed only last.
     private static let avoidance = Duration.seconds(300)
     private static let failures = Mutex<[String: ContinuousClock.Instant]>([:])
+    /// The attempts of a change after it has tried each address once.
+    private static let extraAttempts = 4
+    private static let requestTimeout = Duration.seconds(10)
 
     /// The nodes' addresses, beginning at a random one so that applications spread over them.
     let urls: [String]
@@ -27,14 +28,12 @@ public struct Connection: Sendable {
     ///   - authorityFile: The cluster's certificate authority; `ROTA_AUTHORITY_FILE` by default.
     public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
         let environment = ProcessInfo.processInfo.environment
-        let listed = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(
-            separator: ","
-        ).map { $0.trimmingCharacters(in: ["/", " "]) }
+        let text = url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471"
+        let listed = text.split(separator: ",").map { $0.trimmingCharacters(in: ["/", " "]) }
         let first = listed.indices.randomElement() ?? 0
         urls = Array(listed[first...] + listed[..<first])
-        givenToken = (token ?? environment["ROTA_TOKEN"])?.trimmingCharacters(
-            in: .whitespacesAndNewlines
-        )
+        let token = token ?? environment["ROTA_TOKEN"]
+        givenToken = token?.trimmingCharacters(in: .whitespacesAndNewlines)
         tokenFile = environment["ROTA_TOKEN_FILE"].map(TokenFile.init)
         tokenError = tokenFile?.read().error
         self.authorityFile = authorityFile ?? environment["ROTA_AUTHORITY_FILE"]
@@ -44,9 +43,8 @@ public struct Connection: Sendable {
 
     /// The nodes that have not failed lately, and then the others, the oldest failure first.
     private var preferredURLs: [String] {
-        let (failures, forgotten) = (
-            Self.failures.withLock { $0 }, ContinuousClock.now - Self.avoidance
-        )
+        let failures = Self.failures.withLock { $0 }
+        let forgotten = ContinuousClock.now - Self.avoidance
         func failure(_ url: String) -> ContinuousClock.Instant {
             max(failures[url] ?? forgotten, forgotten)
         }
@@ -88,11 +86,11 @@ public struct Connection: Sendable {
         let headers = headers + [(name: "Idempotency-Key", value: UUID().uuidString)]
         var lastError = ""
         var isInDoubt = false
-        for attempt in 0..<urls.count + 4 {
+        for attempt in 0..<urls.count + Self.extraAttempts {
             if attempt >= urls.count { try await Task.sleep(for: .milliseconds(100)) }
             let url = urls[attempt % urls.count]
             do {
-                return try await ask(url, path, body, within: .seconds(10), headers: headers)
+                return try await ask(url, path, body, within: Self.requestTimeout, headers: headers)
             } catch let error as ErrorResponse where error.status < 500 {
                 if error.isNoSuchTimer { return .null }
                 lastError = error.description
@@ -120,7 +118,7 @@ public struct Connection: Sendable {
         while let url = preferredURLs.first {
             var status = ""
             do {
-                let limit = min(.seconds(10), max(.seconds(1), left))
+                let limit = min(Self.requestTimeout, max(.seconds(1), left))
                 let response = try await ask(url, path, body, within: limit)
                 if isFinished(response) { return response }
                 status = "it is \(response["state"]?.text ?? "unfinished")"

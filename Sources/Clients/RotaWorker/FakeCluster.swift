@@ -1,9 +1,9 @@
-// A stand-in for the nodes, for an application's unit tests.
-
 public import Foundation
 internal import Synchronization
 
-/// Keeps timers in memory, and runs those of a worker's jobs when ``advance(by:)`` is called.
+/// A stand-in for the nodes in unit tests, which keeps timers in memory.
+///
+/// It runs those of a worker's jobs when ``advance(by:)`` is called.
 ///
 /// ```swift
 /// try await FakeCluster.with(worker) { rota in
@@ -38,6 +38,9 @@ public final class FakeCluster: Sendable {
     static let current = TaskLocal<FakeCluster?>(wrappedValue: nil)
     /// A handler that always asks for another attempt at once would otherwise hang its test.
     private static let attemptLimit = 10_000
+    /// Like the defaults of a real cluster.
+    private static let keepSeconds = 86_400.0
+    private static let backoffLimitSeconds = 300.0
 
     private let worker: Worker
     /// The specs of the declared jobs, by name.
@@ -89,11 +92,8 @@ public final class FakeCluster: Sendable {
         return update { state in
             let old = state.entries.firstIndex { $0.job == job && $0.timer.key == new.key }
             if let old, !new.replaces {
-                return TimerChange(
-                    key: new.key,
-                    result: .existed,
-                    state: state.entries[old].timer.state
-                )
+                let existing = state.entries[old].timer
+                return TimerChange(key: new.key, result: .existed, state: existing.state)
             }
             let former = old.map { state.entries.remove(at: $0) }
             let due = new.time ?? state.now + new.delay / .seconds(1)
@@ -151,7 +151,7 @@ public final class FakeCluster: Sendable {
                     Double($0.dropLast("ms".count))
                 }
                 return ["done", "cancelled"].contains(entry.timer.state)
-                    && entry.at + (keep.map { $0 / 1_000 } ?? 86_400) <= now
+                    && entry.at + (keep.map { $0 / 1_000 } ?? Self.keepSeconds) <= now
             }
             return try change(&state)
         }
@@ -216,7 +216,7 @@ public final class FakeCluster: Sendable {
             (end, delay) = ("waiting", later.delay / .seconds(1))
         } catch {
             let chosen = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
-            delay = chosen ?? min(300, Double(1 << min(entry.retries, 30)))
+            delay = chosen ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
             (end, failure) = (left > 0 && delay >= 0 ? "waiting" : "failed", error)
         }
         state.withLock { state in

@@ -1,9 +1,7 @@
-// A handler's view of its run: metadata, logging, progress and results.
-
 public import Foundation
 internal import Synchronization
 
-/// One attempt at one scheduled time of a job; safe to use from any thread.
+/// A handler's view of one attempt at one scheduled time of a job; safe to use from any thread.
 public final class Run: Sendable {
     /// Writes to the run's log, which `rota run logs` shows.
     public struct Logger: Sendable {
@@ -133,10 +131,8 @@ public final class Run: Sendable {
         state.withLock {
             var end = min(limit, $0.pending.count)
             while end < $0.pending.count, $0.pending[end] & 0xC0 == 0x80 { end -= 1 }
-            return (
-                $0.offset, String(decoding: $0.pending[..<end], as: UTF8.self),
-                end == $0.pending.count
-            )
+            let text = String(decoding: $0.pending[..<end], as: UTF8.self)
+            return ($0.offset, text, end == $0.pending.count)
         }
     }
 

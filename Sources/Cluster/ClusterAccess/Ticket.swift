@@ -1,14 +1,13 @@
-// The secret part of an invitation, which permits a new host to join the cluster.
-
 package import Sealing
 package import Vocabulary
 
-/// Permission to join in a role, written as `ROLE.EXPIRY.SIGNATURE` or `ROLE.TOKEN.SECRET`.
+/// The secret part of an invitation, which permits a new host to join in a role.
+///
+/// It is written as `ROLE.EXPIRY.SIGNATURE` or `ROLE.TOKEN.SECRET`.
 package struct Ticket: Equatable, Sendable {
     /// The role in which the bearer may join.
     package enum Role: String, Sendable {
-        case node
-        case master
+        case node, master
     }
 
     /// How a master verifies a ticket.
@@ -44,7 +43,7 @@ package struct Ticket: Equatable, Sendable {
     package init(_ text: String) throws(InvitationError) {
         let parts = text.split(separator: ".").map(String.init)
         guard parts.count == 3, let role = Role(rawValue: parts[0]),
-            parts[2].count == 32
+            parts[2].count == Invitation.digestLength
         else { throw .malformed }
         self.role = role
         secret = parts[2]

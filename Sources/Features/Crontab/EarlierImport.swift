@@ -1,5 +1,3 @@
-// Matches the jobs of an earlier import to the crontab's current lines.
-
 internal import Fields
 internal import Manifests
 package import Vocabulary
@@ -32,9 +30,7 @@ package struct EarlierImport {
     private let jobs: [Job]
     private let prefix: String
 
-    /// - Parameters:
-    ///   - listings: Jobs as the API lists them, whether imported or not.
-    ///   - options: The options of the current import.
+    /// Finds the jobs among `listings`, which are jobs as the API lists them, imported or not.
     package init(_ listings: [Value], _ options: CrontabOptions) {
         prefix = options.prefix
         jobs = listings.compactMap { listing in
@@ -45,12 +41,10 @@ package struct EarlierImport {
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }
             let schedule = listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
-            let line = CommandNaming.Line(command: command, schedule: schedule)
-            let (name, version) = (listing[.name]?.string ?? "", listing[.version]?.integer)
             return Job(
-                name: name,
-                version: version,
-                line: line,
+                name: listing[.name]?.string ?? "",
+                version: listing[.version]?.integer,
+                line: CommandNaming.Line(command: command, schedule: schedule),
                 spec: listing[.spec] ?? [:],
                 isLabelled: isLabelled
             )

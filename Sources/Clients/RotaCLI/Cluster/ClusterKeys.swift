@@ -1,10 +1,10 @@
-// Rotates the keys that encrypt traffic between members: add a key, use it, remove the old one.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The `cluster key` commands, each of which prints the next step.
+/// The `cluster key` commands, which rotate the keys that encrypt traffic between members.
+///
+/// The steps are to add a key, use it, and remove the old one. Each command prints the next step.
 struct ClusterKeys: CommandHandler {
     /// The number of polls for a new key before reporting which members still lack it.
     private static let pollLimit = 40
@@ -26,11 +26,11 @@ struct ClusterKeys: CommandHandler {
             ListColumn(.fixed("KEY")) { Cell("\($0.head.id)", .bold) },
             ListColumn(.fixed("FINGERPRINT")) { Cell($0.head.fingerprint) },
             ListColumn(.fixed("STATE")) { key -> Cell in
-                let state = key.head.state
-                return Cell(
-                    state.text,
-                    state == .used ? .good : state == .waiting ? .warning : .dim
-                )
+                switch key.head.state.known {
+                case .used: Cell(key.head.state.text, .good)
+                case .waiting: Cell(key.head.state.text, .warning)
+                default: Cell(key.head.state.text, .dim)
+                }
             },
             ListColumn(.fixed("ADDED")) { $0.added.map(times.iso) },
             ListColumn(.optional("BY")) { $0.author },
@@ -55,8 +55,7 @@ struct ClusterKeys: CommandHandler {
     }
 
     func add() async throws(Failure) {
-        var body = KeyRequest()
-        body.excluded = given.texts("forget").map { NodeName($0) }
+        let body = KeyRequest { $0.excluded = given.texts("forget").map(NodeName.init) }
         let key = try await api.change(Endpoints.addKey(body: body)).response
         let id = key.head.id
         let lacking = try await waitForKey(for: id)

@@ -1,12 +1,10 @@
-// `rota cluster hold` and `rota cluster release`.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Holds and releases the whole cluster.
+/// The commands `cluster hold` and `cluster release`.
 struct HoldCommands: CommandHandler {
-    static let reason = Option.text("reason", "TEXT", "Why; the status shows it to all tenants")
+    static let reason = Option.reason("Why; the status shows it to all tenants")
 
     let session: Session
 

@@ -1,5 +1,3 @@
-// Imports a crontab: reports on each line, asks for confirmation, then applies the jobs.
-
 internal import API
 internal import CommandTable
 internal import CronEval
@@ -8,7 +6,7 @@ internal import Imports
 internal import Manifests
 internal import Vocabulary
 
-/// The command `job import crontab`.
+/// The command `job import crontab`: reports on each line, asks, and then applies the jobs.
 struct CrontabImport: CommandHandler {
     let session: Session
 
@@ -30,9 +28,7 @@ struct CrontabImport: CommandHandler {
             changes.results = try await CrontabRequests(session: session).dryRun(&plan)
         }
         printPlan(plan)
-        if format.isForPeople, session.settings.verbosity != .quiet {
-            session.printWrapped(changes.text(styler), indent: 6)
-        }
+        if session.settings.describesWork { session.printPlan(changes) }
         guard !plan.jobs.isEmpty else { return session.printNote("There is nothing to import.") }
         let target = await ifAvailable { try await ForeignImport(session: session).target() }
         let defaults = (target?.defaults ?? [:]).keys.filter {
@@ -157,7 +153,7 @@ struct CrontabImport: CommandHandler {
 
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
     private func printPlan(_ plan: CrontabPlan) {
-        guard format.isForPeople, session.settings.verbosity != .quiet else {
+        guard session.settings.describesWork else {
             return session.system.printError(plan.refusals)
         }
         session.print(plan.text(styler: styler) + plan.remarks)

@@ -1,13 +1,10 @@
-// The processes of `rota dev`.
-
 internal import Platform
 internal import Vocabulary
 
-/// Starts and stops the master and nodes of the local test cluster; none outlives this process.
-///
-/// Each node starts a runner, a separate process that executes its tasks.
+/// Starts and stops the master and nodes of `rota dev`; none outlives this process.
 actor DevMembers {
     private static let timeout = Duration.seconds(30)
+    private static let pollInterval = Duration.milliseconds(20)
 
     /// The unexpected exits of members.
     nonisolated let deaths = Mailbox<(member: DevPlan.Member, exit: ChildExit)>()
@@ -55,7 +52,7 @@ actor DevMembers {
                 guard children[member.name] != nil, SystemClock.monotonic < deadline,
                     !Task.isCancelled
                 else { throw failure(of: member) }
-                await system.clock.wait(.milliseconds(20))
+                await system.clock.wait(Self.pollInterval)
             }
         }
     }
@@ -71,7 +68,7 @@ actor DevMembers {
             if SystemClock.monotonic > deadline {
                 for name in names { children[name]?.endTree(.kill) }
             }
-            await system.clock.wait(.milliseconds(20))
+            await system.clock.wait(Self.pollInterval)
         }
     }
 
@@ -121,9 +118,8 @@ actor DevMembers {
 
     private func failure(of member: DevPlan.Member) -> Failure {
         let path = plan.logFile(of: member)
-        let lines = (ifAvailable { try FileStore.read(path) } ?? []).split(
-            separator: UInt8(ascii: "\n")
-        )
+        let log = ifAvailable { try FileStore.read(path) } ?? []
+        let lines = log.split(separator: UInt8(ascii: "\n"))
         return Failure(
             "\(member.name) has not become ready",
             why: String(decoding: lines.last ?? [], as: UTF8.self).sanitized,

@@ -1,10 +1,8 @@
-// Renders a graph of jobs as text, Graphviz DOT or SVG; pure.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Draws a ``GraphView``.
+/// Draws a ``GraphView`` as text, Graphviz DOT or SVG; pure.
 struct GraphRenderer {
     struct Job {
         let name: String
@@ -94,6 +92,7 @@ struct GraphRenderer {
     }
 
     var svg: String {
+        // In pixels: a character takes 8, a box is 44 high, and an edge meets it halfway up.
         let width = 24 + 8 * max(9, jobs.map(\.name.count).max() ?? 0)
         let corner = { (job: Job) in (x: 10 + job.column * (width + 70), y: 10 + job.row * 64) }
         var (edges, boxes) = ("", "")
@@ -103,9 +102,8 @@ struct GraphRenderer {
                 guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
                     continue
                 }
-                let (start, dashes) = (
-                    from.x + width, outcome == Self.defaultOutcome ? "none" : "4"
-                )
+                let start = from.x + width
+                let dashes = outcome == Self.defaultOutcome ? "none" : "4"
                 edges += """
                     <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
                     \(x - 35) \(y + 22) \(x) \(y + 22)" \

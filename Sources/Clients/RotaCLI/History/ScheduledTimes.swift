@@ -24,7 +24,7 @@ struct ScheduledTimes: CommandHandler {
                     + "or --parts. To select an outcome, add --filter outcome:skipped"
             )
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         let isWanted = try session.filter { table($0) }
         let from = try RunReading(session: session).startTime()
         var query = HistoryQuery()
@@ -58,7 +58,7 @@ struct ScheduledTimes: CommandHandler {
             return try await api.get(Endpoints.jobHistory(job, query: HistoryQuery())).content
         } catch {
             guard error.code != .notFound else { return nil }
-            session.warn("The job's history could not be read: \(error.why ?? error.what)")
+            session.warn("The job's history could not be read: \(error.detail)")
             return JobHistoryView()
         }
     }

@@ -1,12 +1,11 @@
-// Client-side `--filter` by column, for lists that masters do not filter.
-
 internal import CommandTable
 internal import Vocabulary
 
-/// A set of terms that a row must all match, in the syntax of job filters; pure.
+/// The terms of `--filter` that a row must all match, for lists that masters do not filter; pure.
 ///
-/// `COLUMN:a,b` matches either value in that column, `name:` matches a prefix or a pattern, and a
-/// plain word matches any cell that contains it. A leading `-` negates a term; quotes keep spaces.
+/// The syntax is that of job filters. `COLUMN:a,b` matches either value in that column, `name:`
+/// matches a prefix or a pattern, and a plain word matches any cell that contains it. A leading `-`
+/// negates a term; quotes keep spaces.
 struct RowFilter {
     private typealias Test = ([Cell]) -> Bool
 
@@ -48,9 +47,8 @@ struct RowFilter {
         guard !key.isEmpty, rest.hasPrefix(":") else {
             return { $0.contains { $0.text.lowercased().contains(key + rest) } }
         }
-        guard
-            let index = columns.firstIndex(where: { $0.key == key || $0.key == Self.renamed[key] })
-        else {
+        let index = columns.firstIndex { $0.key == key || $0.key == Self.renamed[key] }
+        guard let index else {
             let keys = columns.filter { !$0.key.isEmpty }.map { "\($0.key):" }
             throw Self.invalidTerm("\(key):", keys)
         }

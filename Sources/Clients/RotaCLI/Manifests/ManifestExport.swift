@@ -1,12 +1,10 @@
-// Exports a tenant as manifests.
-
 internal import API
 internal import CommandTable
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The `export` command, which writes kinds in dependency order and sorts each kind by name.
+/// The `export` command, which writes a tenant as manifests, in dependency order and then by name.
 struct ManifestExport {
     private let session: Session
     /// Exports only the objects applied with this `--set` name; `nil` exports everything.
@@ -45,8 +43,7 @@ struct ManifestExport {
         }
         let written = export.manifests.map(\.encoded)
         if let folder = session.invocation.text("split") {
-            try export.write(ApplySize.batches(of: written), into: folder)
-            return
+            return try export.write(ApplySize.batches(of: written), into: folder)
         }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
         session.print(format.text(ofAll: written) ?? "")

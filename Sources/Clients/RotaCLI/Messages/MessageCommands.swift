@@ -89,7 +89,7 @@ struct MessageCommands: CommandHandler {
         let table = { TextTable(columns, of: $0) }
         let messages = try await api.list(
             Endpoints.messages(query: query),
-            limit: given.number(RotaTable.limit) ?? 50,
+            limit: given.number(RotaTable.limit) ?? RotaTable.defaultLimit,
             keeping: session.filter(over: table),
             until: { $0.created < since }
         )
@@ -138,10 +138,8 @@ struct MessageCommands: CommandHandler {
 extension String {
     /// Returns the string with each line prefixed by `prefix` and sanitized for a terminal.
     func lines(prefixedBy prefix: String) -> String {
-        isEmpty
-            ? ""
-            : split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map {
-                prefix + String($0).sanitized + "\n"
-            }.joined()
+        guard !isEmpty else { return "" }
+        let lines = split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        return lines.map { prefix + String($0).sanitized + "\n" }.joined()
     }
 }

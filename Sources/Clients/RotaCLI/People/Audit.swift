@@ -32,7 +32,7 @@ struct Audit: CommandHandler {
         var head = try await newest()
         var entries = try await api.list(
             Endpoints.audit(query: query),
-            limit: given.number(RotaTable.limit) ?? (since == nil ? 50 : .max)
+            limit: given.number(RotaTable.limit) ?? (since == nil ? RotaTable.defaultLimit : .max)
         )
         print(entries)
         if entries.isEmpty, format.isForPeople {
@@ -59,8 +59,7 @@ struct Audit: CommandHandler {
 
     /// Prints the entries oldest first, like a log.
     private func print(_ entries: [Encoded<AuditEntryView>]) {
-        let isLines = session.settings.format == .json && given.has(Self.follow)
-        let format = isLines ? .jsonl : session.settings.format
+        let format = format == .json && given.has(Self.follow) ? .jsonl : format
         if let text = format.text(ofAll: entries.reversed(), as: { "audit/\($0.id)" }) {
             return session.print(text)
         }

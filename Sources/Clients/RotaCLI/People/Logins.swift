@@ -1,5 +1,3 @@
-// `rota login` and `rota logout`.
-
 internal import API
 internal import ClusterAccess
 internal import CommandTable
@@ -7,9 +5,11 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Gets a personal token through a browser and keeps it in a context, or revokes it.
+/// The commands `login` and `logout`, which get or revoke the personal token of a context.
 struct Logins: CommandHandler {
     static let noBrowser = Option.flag("no-browser", "Only print the link, and open no browser")
+    /// How many polls in a row, a second apart, may find no master.
+    private static let failureLimit = 30
 
     let session: Session
 
@@ -98,7 +98,9 @@ struct Logins: CommandHandler {
                 let state = try await api.change(Endpoints.checkLogin(body: proof)).response
                 if let token = state.token.flatMap(PersonalToken.init) { return token }
                 failures = 0
-            } catch  where error.code == .unreachable && failures < 30 { failures += 1 }
+            } catch  where error.code == .unreachable && failures < Self.failureLimit {
+                failures += 1
+            }
             await session.system.clock.wait(.seconds(1))
         }
         throw Failure("The login was interrupted", next: "rota login")
@@ -117,11 +119,8 @@ struct Logins: CommandHandler {
                 && context.token.map { PersonalToken($0) != nil } ?? true
         }
         let own = String(token.user.prefix { $0 != "@" && $0 != "+" })
-        guard
-            let name = [session.settings.contextName, own].compactMap(\.self).first(
-                where: isReplaceable
-            )
-        else {
+        let candidates = [session.settings.contextName, own].compactMap(\.self)
+        guard let name = candidates.first(where: isReplaceable) else {
             let name = file.add(cluster, like: own)
             try file.write(in: session.system)
             return (name, nil)
@@ -137,9 +136,7 @@ struct Logins: CommandHandler {
     private func client(with token: PersonalToken) throws(Failure) -> APIClient {
         var cluster = session.settings.cluster
         (cluster.token, cluster.tokenFile, cluster.tenant) = (token.text, nil, nil)
-        return APIClient(
-            settings: try Settings(reaching: cluster, in: session.system),
-            system: session.system
-        )
+        let settings = try Settings(reaching: cluster, in: session.system)
+        return APIClient(settings: settings, system: session.system)
     }
 }

@@ -1,11 +1,9 @@
-// The `token` commands with `--personal`.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands about the tokens that act as the calling user.
+/// The `token` commands with `--personal`, whose tokens act as the calling user.
 struct PersonalTokens: CommandHandler {
     let session: Session
 
@@ -45,11 +43,8 @@ struct PersonalTokens: CommandHandler {
 
     func remove() async throws(Failure) {
         let id = given.value(Tokens.id)
-        guard
-            let token = try await all().first(where: {
-                [$0.id, TokenScope.id(of: $0.id)].contains(id)
-            })
-        else {
+        let token = try await all().first { [$0.id, TokenScope.id(of: $0.id)].contains(id) }
+        guard let token else {
             throw Failure(
                 .notFound,
                 "You have no personal token \(id.quoted)",

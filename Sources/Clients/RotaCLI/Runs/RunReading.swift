@@ -6,8 +6,6 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that read runs.
-///
-/// A sharded job has several parallel runs, its shards, for each scheduled time.
 struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption.past("from", "The same as --since")
@@ -32,8 +30,11 @@ struct RunReading: CommandHandler {
         let words = session.invocation.texts(jobs)
         let names = try await ObjectNoun(.job).expanding(words, session)
         // Each job takes a request of its own.
-        guard names.count <= max(200, words.count) else {
-            throw .usage("--job selects \(names.count) jobs. Select at most 200, or leave it out")
+        let jobLimit = 200
+        guard names.count <= max(jobLimit, words.count) else {
+            throw .usage(
+                "--job selects \(names.count) jobs. Select at most \(jobLimit), or leave it out"
+            )
         }
         return names
     }
@@ -42,7 +43,7 @@ struct RunReading: CommandHandler {
         if given.has(ScheduledTimes.option) {
             return try await ScheduledTimes(session: session).list()
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         guard !given.texts(Self.states).contains(TriggerView.waiting) else {
             return try await WaitingStarts(session: session).list()
         }
@@ -224,6 +225,9 @@ extension RunView: Titled {
     var durationText: String {
         durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-"
     }
+
+    /// The state with the exit status, if there is one, as in `failed, exit 1`.
+    var endText: String { state.text + (exit == nil ? "" : ", \(exitText)") }
 
     /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
     var exitText: String {

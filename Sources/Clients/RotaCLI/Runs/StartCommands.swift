@@ -1,11 +1,9 @@
-// Starts runs and waits for their outcomes.
-
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that submit starts: requests that become runs once a node claims them.
+/// Commands that submit starts, which become runs once a node claims them, and wait for outcomes.
 struct StartCommands: CommandHandler {
     static let follow = Option.flag("follow", short: "f", "Show the run's output until it ends")
     static let wait = Option.flag(
@@ -159,12 +157,9 @@ struct StartCommands: CommandHandler {
             }
             let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
             if isOfChain || isShard {
+                let chains = Chains(session: session)
                 let job = isOfChain ? nil : name
-                return try await Chains(session: session).waitForOutcome(
-                    of: id,
-                    only: job,
-                    deadline
-                )
+                return try await chains.waitForOutcome(of: id, only: job, deadline)
             }
             guard let next = try await nextAttempt(after: run.content, deadline) else {
                 return .run(run)
@@ -238,8 +233,8 @@ struct StartCommands: CommandHandler {
             case .run(let id): return id
             case .notFound: return nil
             case .start(let start) where !hasPrinted:
-                let end = run.state.text + (run.exit == nil ? "" : ", \(run.exitText)")
-                session.printNote("attempt \(number) \(end); waiting \(start.waits)".sanitized)
+                let note = "attempt \(number) \(run.endText); waiting \(start.waits)"
+                session.printNote(note.sanitized)
                 hasPrinted = true
             case .start, .unknown: break
             }

@@ -1,5 +1,3 @@
-// Lists pending starts: requests to run a job that no node has claimed yet.
-
 internal import API
 internal import CommandTable
 internal import Vocabulary
@@ -20,7 +18,7 @@ struct WaitingStarts: CommandHandler {
                     + "or --node. Use it alone or with --job"
             )
         }
-        let limit = given.number(RotaTable.limit) ?? 50
+        let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
         let terms = try session.filter { table($0) }
         let from = try RunReading(session: session).startTime()
         let end = try session.time(RunReading.end, from: from)

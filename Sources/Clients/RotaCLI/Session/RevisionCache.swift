@@ -1,13 +1,11 @@
-// Read-your-writes consistency: caches the revision of the last change for a minute.
-
 internal import ClusterAccess
 internal import Platform
 internal import Vocabulary
 
-/// Caches the revision of this user's last change, per cluster and tenant.
+/// Caches the revision of this user's last change for a minute, per cluster and tenant.
 ///
-/// A revision numbers a state of the cluster's job list. It is sent as `Rota-Min-Revision`, so that
-/// a lagging master catches up first. Cache errors never fail a command; a response may be stale.
+/// It is sent as `Rota-Min-Revision`, so that a lagging master catches up and users read their own
+/// writes. Cache errors never fail a command; a response may be stale.
 package struct RevisionCache: Sendable {
     /// The number of hash values, which is too small to identify a token.
     private static let tokenHashCount: UInt64 = 65_536
@@ -57,7 +55,7 @@ package struct RevisionCache: Sendable {
         else { return [:] }
         let now = system.clock.now
         return members.filter { entry in
-            guard let at = Instant(rfc3339: entry.value["at"]?.string ?? "") else { return false }
+            guard let at = entry.value["at"]?.instant else { return false }
             return at <= now && at.duration(to: now) <= Self.lifetime
         }
     }

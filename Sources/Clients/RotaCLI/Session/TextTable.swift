@@ -29,9 +29,7 @@ package struct TextTable {
 
         /// Returns a copy restricted to `allowedValues`, so that a filter can reject other values.
         func of(_ allowedValues: [String]) -> Self {
-            var column = self
-            column.allowedValues = allowedValues
-            return column
+            modified(self) { $0.allowedValues = allowedValues }
         }
 
         package static func fixed(_ heading: String) -> Self { Self(heading: heading) }
@@ -44,6 +42,9 @@ package struct TextTable {
             Self(heading: heading, isOptional: true)
         }
     }
+
+    /// No column is truncated below this width.
+    private static let minimumWidth = 8
 
     package private(set) var columns: [Column]
     package var rows: [[Cell]] = []
@@ -84,7 +85,9 @@ package struct TextTable {
         guard let limit else { return widths }
         var excess = widths.reduce(0, +) + 2 * (widths.count - 1) - limit
         while excess > 0 {
-            let candidates = columns.indices.filter { columns[$0].isElastic && widths[$0] > 8 }
+            let candidates = columns.indices.filter {
+                columns[$0].isElastic && widths[$0] > Self.minimumWidth
+            }
             guard let widest = candidates.max(by: { widths[$0] < widths[$1] }) else { break }
             widths[widest] -= 1
             excess -= 1

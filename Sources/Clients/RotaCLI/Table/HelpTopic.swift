@@ -1,12 +1,7 @@
-// The general topics of `rota help`.
-
 /// What `rota help` explains besides commands.
 package enum HelpTopic: String, CaseIterable {
     case exitCodes = "exit-codes"
-    case environment
-    case formats
-    case schedules
-    case times
+    case environment, formats, schedules, times
 
     package var text: String {
         switch self {

@@ -1,5 +1,3 @@
-// The command table of `rota`.
-
 package import CommandTable
 internal import Manifests
 internal import Vocabulary
@@ -101,6 +99,8 @@ package enum RotaTable {
         "The maximum number of results",
         in: 1...1_000_000
     )
+    /// How many items a list that grows with time shows without `--limit`.
+    static let defaultLimit = 50
 
     private static let overview: [Verb] = [
         Dev.command.handled(by: Dev.run),
@@ -139,7 +139,7 @@ package enum RotaTable {
             "Show what starts next, and on which node",
             arguments: [Noun.job.argument("Show only this job's next starts", count: .optional)],
             options: [
-                limit, Upcoming.matching, Upcoming.labelled, Upcoming.onNode, Upcoming.end.option,
+                limit, Upcoming.matching, JobReading.labelled, Upcoming.onNode, Upcoming.end.option,
                 Upcoming.isEach,
             ],
             examples: [

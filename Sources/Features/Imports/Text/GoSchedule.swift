@@ -1,8 +1,8 @@
-// Converts schedules of Go's robfig/cron library, which Kubernetes and Dkron use.
-
 internal import Vocabulary
 
-/// Rewrites the parts of a schedule that robfig/cron and Rota interpret differently.
+/// Rewrites the parts of a schedule that Go's robfig/cron and Rota interpret differently.
+///
+/// Kubernetes and Dkron use that library.
 ///
 /// - SeeAlso: robfig/cron 3.0, `parser.go` and `spec.go`.
 enum GoSchedule {
@@ -13,9 +13,8 @@ enum GoSchedule {
         var fields = Array(words[zone.endIndex...])
         if fields.count == 2, fields[0] == "@every" {
             // robfig/cron drops fractions of a second.
-            let length = try Quantity.duration(.string(fields[1])).string.flatMap(
-                DurationText.parse
-            )
+            let span = try Quantity.duration(.string(fields[1]))
+            let length = span.string.flatMap(DurationText.parse)
             fields[1] = DurationText.format(.seconds(max(1, length?.components.seconds ?? 0)))
         } else if fields.count == 2, fields[0] == "@at", fields[1].contains("."),
             let instant = Instant(rfc3339: fields[1])

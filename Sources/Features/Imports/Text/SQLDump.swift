@@ -1,9 +1,7 @@
-// Extracts the rows of selected tables from an SQL dump.
-
 internal import Documents
 internal import Vocabulary
 
-/// Parses `CREATE TABLE`, `INSERT` and `COPY` statements without executing them.
+/// Reads the rows of some tables from `CREATE TABLE`, `INSERT` and `COPY`, without executing them.
 struct SQLDump {
     private typealias Tokens = ArraySlice<SQLTokens.Token>
 
@@ -39,7 +37,7 @@ struct SQLDump {
     /// - Throws: If the rows of `tables` cannot be determined without executing the SQL.
     init(_ text: String, tables: [String]) throws(Untranslatable) {
         func position(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
-            tokens.prefix(12).prefix { $0 != .symbol("(") }.firstIndex { token in
+            tokens.prefix(SQLTokens.headLength).prefix { $0 != .symbol("(") }.firstIndex { token in
                 tables.contains { token.name?.hasSuffix($0) == true }
             }
         }
