@@ -5,7 +5,7 @@
 /// Users do not set these. Tests do, through the environment variable ``variable``.
 package struct Timings: Equatable, Sendable {
     /// The variable holds entries such as `missing-worker=5s,alert-refresh=2s`.
-    package static let variable = "ROTA_TEST_TIMINGS"
+    package static let variable = EnvironmentVariable.testTimings.rawValue
 
     /// How long an app may have no worker, as during a deployment, before that is reported.
     package var missingWorker = Duration.seconds(60)

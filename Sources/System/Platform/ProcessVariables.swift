@@ -1,4 +1,5 @@
 internal import Glibc
+package import Vocabulary
 
 /// Reads this process's environment.
 package enum ProcessVariables {
@@ -6,6 +7,8 @@ package enum ProcessVariables {
     package static func value(of name: String) -> String? {
         unsafe getenv(name).map { unsafe String(cString: $0) }
     }
+
+    package static func value(of name: EnvironmentVariable) -> String? { value(of: name.rawValue) }
 
     package static var all: [String: String] {
         var variables: [String: String] = [:]

@@ -136,11 +136,12 @@ def test_fields() -> None:
 
 
 def test_variables() -> None:
-    known = set(VARIABLE.findall(tracked("Sources", "clients", "Tests", *TOOLING, "packaging", "Benchmarks", "Fuzzing", "Makefile")))
+    """EnvironmentVariableTests.swift checks that those of the programs are on a page."""
+    known = tracked("Sources", "clients", "Tests", *TOOLING, "packaging", "Benchmarks", "Fuzzing", "Makefile")
     named = [(page, name) for page in PAGES for name in VARIABLE.findall(page.text)]
     report("every variable in the manual exists", [f"{page}: {name}" for page, name in named if name not in known])
-    own = set(re.findall(r'"(ROTA_[A-Z_]*[A-Z])"', tracked("Sources", "clients")))
-    report(f"all {len(own)} that the programs read or set are on a page", sorted(own - {name for _, name in named}))
+    own = set(re.findall(r'"(ROTA_[A-Z_]*[A-Z])"', tracked("clients")))
+    report(f"all {len(own)} that the libraries read are on a page", sorted(own - {name for _, name in named}))
 
 
 def test_links() -> None:

@@ -43,7 +43,7 @@ struct Logins: CommandHandler {
             as: "user/\(me.name)"
         )
         warnOfTokenVariables()
-        if let selected = system.variable("ROTA_CONTEXT"), selected != name {
+        if let selected = system.variable(.context), selected != name {
             session.warn(
                 "ROTA_CONTEXT selects another context. To use your own: export ROTA_CONTEXT=\(name)"
             )
@@ -73,7 +73,8 @@ struct Logins: CommandHandler {
     }
 
     private func warnOfTokenVariables() {
-        for name in ["ROTA_TOKEN", "ROTA_TOKEN_FILE"] where session.system.variable(name) != nil {
+        for name in [EnvironmentVariable.token, .tokenFile].map(\.rawValue)
+        where session.system.variable(name) != nil {
             session.warn("Commands use the token in \(name) instead. To stop that: unset \(name)")
         }
     }

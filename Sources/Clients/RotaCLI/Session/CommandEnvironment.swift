@@ -36,14 +36,17 @@ package struct CommandEnvironment: Sendable {
     /// Where the caller's contexts and state are kept.
     package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
-    func without(_ variables: Set<String>) -> Self {
-        modified(self) { $0.environment = environment.filter { !variables.contains($0.key) } }
+    func without(_ variables: [EnvironmentVariable]) -> Self {
+        let names = variables.map(\.rawValue)
+        return modified(self) { $0.environment = environment.filter { !names.contains($0.key) } }
     }
 
     /// The variable called `name`, if it is set and not empty.
     package func variable(_ name: String) -> String? {
         environment[name].flatMap { $0.isEmpty ? nil : $0 }
     }
+
+    func variable(_ name: EnvironmentVariable) -> String? { variable(name.rawValue) }
 }
 
 /// The three standard streams, and the editor that uses them.

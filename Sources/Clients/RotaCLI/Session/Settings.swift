@@ -7,8 +7,8 @@ package import Vocabulary
 
 /// The effective settings for one invocation of the program.
 package struct Settings: Sendable {
-    private static let clusterVariables: Set = [
-        "ROTA_URL", "ROTA_TOKEN", "ROTA_TOKEN_FILE", "ROTA_TENANT", "ROTA_AUTHORITY_FILE",
+    private static let clusterVariables: [EnvironmentVariable] = [
+        .url, .token, .tokenFile, .tenant, .authorityFile,
     ]
 
     package let contextName: String?
@@ -70,10 +70,10 @@ package struct Settings: Sendable {
 
     /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.
     func otherCluster(than context: ClusterContext, in system: CommandEnvironment) -> String? {
-        guard system.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
-        if let url = system.variable("ROTA_URL") { return url.withoutCredentials }
+        guard system.variable(.context) != DevContextFile.contextName else { return nil }
+        if let url = system.variable(.url) { return url.withoutCredentials }
         let file = ifAvailable { try ContextFile.usable(in: system) } ?? ContextFile()
-        let name = system.variable("ROTA_CONTEXT") ?? file.current
+        let name = system.variable(.context) ?? file.current
         guard name.flatMap({ file.contexts[$0] }) != context else { return nil }
         return name.map { "context \($0)" } ?? ClusterContext.standard.urls[0]
     }
@@ -84,11 +84,11 @@ package struct Settings: Sendable {
         for invocation: Invocation
     ) -> CommandEnvironment {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
-        guard invocation.path != Dev.command.path else { return system.without(["ROTA_CONTEXT"]) }
-        let named = invocation.text(GlobalOption.context) ?? system.variable("ROTA_CONTEXT")
+        guard invocation.path != Dev.command.path else { return system.without([.context]) }
+        let named = invocation.text(GlobalOption.context) ?? system.variable(.context)
         // A user who selects the dev cluster must not reach the one in their environment.
         let isSetElsewhere =
-            named == DevContextFile.contextName && system.variable("ROTA_URL") != nil
+            named == DevContextFile.contextName && system.variable(.url) != nil
         return isSetElsewhere ? system.without(clusterVariables) : system
     }
 
@@ -98,7 +98,7 @@ package struct Settings: Sendable {
         _ file: ContextFile,
         _ system: CommandEnvironment
     ) throws(Failure) -> (String?, ClusterContext) {
-        let named = invocation.text(GlobalOption.context) ?? system.variable("ROTA_CONTEXT")
+        let named = invocation.text(GlobalOption.context) ?? system.variable(.context)
         let name = named ?? file.current
         var cluster = ClusterContext.standard
         if let name {
@@ -124,9 +124,9 @@ package struct Settings: Sendable {
             cluster.urls = given
         }
         cluster.tenant =
-            invocation.text(GlobalOption.tenant) ?? system.variable("ROTA_TENANT") ?? cluster.tenant
+            invocation.text(GlobalOption.tenant) ?? system.variable(.tenant) ?? cluster.tenant
         if let path = invocation.text(GlobalOption.authorityFile)
-            ?? system.variable("ROTA_AUTHORITY_FILE")
+            ?? system.variable(.authorityFile)
         {
             cluster.authority = try authority(in: path, system)
         }
@@ -137,7 +137,7 @@ package struct Settings: Sendable {
     private static func masters(_ invocation: Invocation, _ system: CommandEnvironment) -> String? {
         // In `channel add`, the last --url is the channel's, and must never receive the token.
         invocation.texts(GlobalOption.url).dropLast(invocation.path == ["channel", "add"] ? 1 : 0)
-            .last ?? system.variable("ROTA_URL")
+            .last ?? system.variable(.url)
     }
 
     /// Reads the CA certificates in the PEM file at `path`.
@@ -164,8 +164,8 @@ package struct Settings: Sendable {
         _ system: CommandEnvironment
     ) throws(Failure) -> String? {
         if let path = invocation.text(GlobalOption.tokenFile) { return try token(in: path, system) }
-        if let token = system.variable("ROTA_TOKEN") { return String(token.trimmed) }
-        if let path = system.variable("ROTA_TOKEN_FILE") { return try token(in: path, system) }
+        if let token = system.variable(.token) { return String(token.trimmed) }
+        if let path = system.variable(.tokenFile) { return try token(in: path, system) }
         if let token = cluster.token { return token }
         guard let path = cluster.tokenFile else { return nil }
         return try token(in: path, system)

@@ -72,7 +72,7 @@ package struct CheckResult: Equatable, Sendable {
     }
 
     /// Whether this program runs in one of Rota's container images.
-    package static let isInImage = ProcessVariables.value(of: "ROTA_IMAGE") != nil
+    package static let isInImage = ProcessVariables.value(of: .image) != nil
 
     /// The programs that an image lacks.
     private enum HostTool: String {

@@ -5,7 +5,7 @@ internal import Vocabulary
 /// The environment variables and headers that describe a run to its task.
 enum TaskVariables {
     /// The variable that names the folder with a run's script and files.
-    static let folder = "ROTA_FILES"
+    static let folder = EnvironmentVariable.files.rawValue
     /// The variable that stops Python from buffering piped output, which it would lose if killed.
     static let unbuffered = "PYTHONUNBUFFERED"
 

@@ -20,7 +20,7 @@ struct ConsoleFiles: Sendable {
         return Self(contents)
     }()
     /// A folder that overrides the embedded files, so that developers see changes without a build.
-    private static let folder = ProcessVariables.value(of: "ROTA_CONSOLE_FOLDER")
+    private static let folder = ProcessVariables.value(of: .consoleFolder)
 
     /// The files' bytes, keyed by paths such as `views/jobs.js`.
     let contents: [String: [UInt8]]

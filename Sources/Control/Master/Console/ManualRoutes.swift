@@ -20,7 +20,7 @@ struct ManualRoutes: Sendable {
     ]
 
     private var folder: String? {
-        ProcessVariables.value(of: "ROTA_MANUAL_FOLDER")
+        ProcessVariables.value(of: .manualFolder)
             ?? Self.locations.lazy.compactMap(OwnProgram.sibling).first
     }
 

@@ -1,10 +1,12 @@
+internal import Vocabulary
+
 /// The failure of an ``Activity`` that a test of a real cluster has asked for.
 ///
 /// `ROTA_TEST_FAULTS` names a folder. A file `NAME.fail` or `NAME.hang` in it takes effect until it
 /// is removed. The activity removes `NAME.unreached`, which tells a test that the activity has
 /// reached this check.
 package struct InjectedFault: Error, CustomStringConvertible {
-    private static let folder = ProcessVariables.value(of: "ROTA_TEST_FAULTS")
+    private static let folder = ProcessVariables.value(of: .testFaults)
 
     package static var isEnabled: Bool { folder != nil }
 
