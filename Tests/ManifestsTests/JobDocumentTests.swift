@@ -198,6 +198,7 @@ func value(_ json: String) throws -> Value {
         #"{"http": {"url": "https://u:p@b/{{secret.A}}"}, "secrets": {"A": "/a", "B-": "x"}}"#,
         #"{"http": {"url": "https://b/", "credentials": {"user": "u"}, "tls": {"key": "k"}}}"#,
         #"{"http": {"url": "https://b/", "expect": ["9-1", "200-299"], "expect_body": "a("}}"#,
+        #"{"shell": {"command": "x", "success": {"unless_output": "a("}}}"#,
         #"{"http": {"url": "https://b/", "redirects": 21, "async": 1, "auth": {}}}"#,
         #"{"sql": {"query": "x"}}"#, #"{"sql": {"connection": " ", "statement": ""}, "http": {}}"#,
         #"{"sql": {"connection": "DSN=a;PWD=b", "statement": "x", "password": "y"}}"#,

@@ -113,7 +113,7 @@ package struct SuccessRule: Equatable, Sendable, Document {
         .checked { rule, members in
             guard let text = rule.failurePattern else { return }
             do throws(ValidationError) { _ = try LineSearch(text) } catch {
-                members.report(\.failurePattern, .relaying("\(error)"))
+                members.report(\.failurePattern, .relaying(error.detail))
             }
         },
     ])
