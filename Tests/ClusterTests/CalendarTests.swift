@@ -50,7 +50,20 @@ import Testing
         let exported = try await cluster.rota("export")
         let same = try await cluster.rota("apply", "-f", "-", "--plan", input: exported.out)
         #expect(same.code == 0, "\(same.out)\(same.err)")
+        try await checkThatTheExamplesApply(cluster)
 
+        let reopening = Date()
+        try await apply(cluster, calendar: "weekdays: []")
+        let open = Date()
+        await eventually("it starts again") { instants(cluster).contains { $0 > open } }
+        // What was out stays out, although this job makes up for all it misses.
+        let between = instants(cluster).filter { $0 > closed && $0 < reopening }
+        #expect(between == [], "started for what was not due")
+        let starts = instants(cluster)
+        #expect(Set(starts).count == starts.count, "started twice")
+    }
+
+    private func checkThatTheExamplesApply(_ cluster: TestCluster) async throws {
         let examples = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent().deletingLastPathComponent().appending(path: "examples")
         let loaded = try await cluster.rota(
@@ -63,16 +76,6 @@ import Testing
         )
         #expect(loaded.out.contains("+ calendar/cn-workdays"), "\(loaded.out)\(loaded.err)")
         #expect(loaded.out.contains("+ job/morning"), "\(loaded.out)\(loaded.err)")
-
-        let reopening = Date()
-        try await apply(cluster, calendar: "weekdays: []")
-        let open = Date()
-        await eventually("it starts again") { instants(cluster).contains { $0 > open } }
-        // What was out stays out, although this job makes up for all it misses.
-        let between = instants(cluster).filter { $0 > closed && $0 < reopening }
-        #expect(between == [], "started for what was not due")
-        let starts = instants(cluster)
-        #expect(Set(starts).count == starts.count, "started twice")
     }
 
     private func apply(_ cluster: TestCluster, calendar spec: String) async throws {

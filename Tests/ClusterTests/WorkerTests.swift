@@ -72,28 +72,21 @@ import Testing
         try await eventually("its jobs are there") {
             try await cluster.items(of: "job list").count == 3
         }
-        #expect(try await cluster.document(of: "job run close --wait")["attempt"] as? Int == 2)
-        try await eventually("its log") {
-            try await cluster.output(of: "run logs close").contains("closing November")
-        }
-        #expect(try await cluster.rota("job", "run", "never", "--wait").code == 6)
-        #expect(try await cluster.states(of: "never") == ["failed"])
+        try await checkRetries(cluster)
         let started = try await Jobs(connection: Connection(url: url, token: token)).start("close")
         #expect(try await started.wait(timeout: .seconds(600)).state == "succeeded")
 
         try await cluster.output(of: "job run long")
         await eventually("it has begun") { starts.withLock(\.self) == 1 }
-        let run = try #require(
-            await cluster.items(of: "run list --job long").first?["id"] as? String
-        )
+        let runs = try await cluster.items(of: "run list --job long")
+        let run = try #require(runs.first?["id"] as? String)
         try await cluster.output(of: "kill \(run) --wait --yes")
         #expect(try await cluster.states(of: "long") == ["killed"])
 
         try await cluster.output(of: "job run long")
         await eventually("it has begun again") { starts.withLock(\.self) == 2 }
-        let owner = try #require(
-            await cluster.items(of: "run list --job long").first?["node"] as? String
-        )
+        let newest = try await cluster.items(of: "run list --job long").first
+        let owner = try #require(newest?["node"] as? String)
         await cluster.crash(owner)
         try await cluster.start(owner)
         let host = ProcessInfo.processInfo.hostName
@@ -111,6 +104,15 @@ import Testing
         try await cluster.output(of: "worker undrain \(host)")
         try await cluster.output(of: "job run long --wait")
         #expect(starts.withLock(\.self) == 3)
+    }
+
+    private func checkRetries(_ cluster: TestCluster) async throws {
+        #expect(try await cluster.document(of: "job run close --wait")["attempt"] as? Int == 2)
+        try await eventually("its log") {
+            try await cluster.output(of: "run logs close").contains("closing November")
+        }
+        #expect(try await cluster.rota("job", "run", "never", "--wait").code == 6)
+        #expect(try await cluster.states(of: "never") == ["failed"])
     }
 
     @Test func `have their builds compared, if they differ`() async throws {

@@ -36,12 +36,23 @@ struct SourceFile {
         )
     }
 
-    /// Functions by indentation: swift-format guarantees that the closing brace lines up.
+    /// Functions and initialisers, each with the lines from its opening to its closing brace.
+    ///
+    /// They are found by indentation: swift-format guarantees that both braces line up.
     var functions: [(line: Int, length: Int)] {
-        numbered.filter { $0.line.has("func ") && $0.line.hasSuffix("{") }.map { start in
-            let close = start.line.prefix { $0 == " " } + "}"
-            let body = lines[start.number...].prefix { $0 != close }
-            return (start.number, body.count + 2)
+        let keywords = ["func ", " init(", " init?(", " init<"]
+        let starts = numbered.filter { keywords.contains(where: $0.line.has) && !$0.line.isComment }
+        return starts.compactMap { number, line in
+            let indent = line.prefix { $0 == " " }
+            // The parameters of a wrapped signature are indented further.
+            let continuation = lines[number...].prefix {
+                [" ", ")", ">", "{"].contains(where: $0.dropFirst(indent.count).hasPrefix)
+                    && $0.hasPrefix(indent)
+            }
+            let opening = ((number - 1)..<continuation.endIndex).first {
+                lines[$0].hasSuffix("{") && !lines[$0].hasPrefix(indent + " ")
+            }
+            return opening.map { (number, lines[$0...].prefix { $0 != indent + "}" }.count + 1) }
         }
     }
 }

@@ -147,19 +147,7 @@ package enum RecoveryCommands {
         makeAdmin: @escaping InitCommand.MakeAdmin
     ) async throws -> Int32 {
         let path = invocation.argument("FILE") ?? ""
-        let source = path == "-" ? "/dev/stdin" : path
-        let bytes = try FileStore.read(source, limit: RecoveryFile.byteLimit)
-        guard let file = RecoveryFile(bytes) else {
-            throw MemberError(
-                "\(path) is damaged, or not a recovery file. Use the original recovery-….key"
-            )
-        }
-        guard let authority = file.authority else {
-            throw MemberError(
-                "\(path) was created by a master without a certificate authority. Start a master "
-                    + "with a node's store and key file instead: rota-master serve --help"
-            )
-        }
+        let (file, authority) = try readRecoveryFile(at: path)
         let holds = invocation.flag(holdOption.name)
         var host = try HostInstaller(invocation, for: .master)
         try host.chooseAddress()
@@ -201,11 +189,8 @@ package enum RecoveryCommands {
         host.plan.isolatesTenants = found["isolates"] == true && host.installed == nil
         print("✓ recovered the cluster's keys from the store")
         try host.makeFolders()
-        try await AdminContext.save(
-            found.text("token"),
-            authority: authority.certificate,
-            for: host.plan
-        )
+        let token = found.text("token")
+        try await AdminContext.save(token, authority: authority.certificate, for: host.plan)
         try host.install(
             try KeyRing(text: found.text("keys")),
             storeURL: url,
@@ -217,6 +202,26 @@ package enum RecoveryCommands {
         if holds { print("! \(holdNote)") }
         print("Next: rota doctor, which names the lost members and any join tokens to replace")
         return 0
+    }
+
+    /// Reads the file, or standard input for `-`, and refuses one without a certificate authority.
+    private static func readRecoveryFile(
+        at path: String
+    ) throws -> (file: RecoveryFile, authority: (certificate: String, key: String)) {
+        let source = path == "-" ? "/dev/stdin" : path
+        let bytes = try FileStore.read(source, limit: RecoveryFile.byteLimit)
+        guard let file = RecoveryFile(bytes) else {
+            throw MemberError(
+                "\(path) is damaged, or not a recovery file. Use the original recovery-….key"
+            )
+        }
+        guard let authority = file.authority else {
+            throw MemberError(
+                "\(path) was created by a master without a certificate authority. Start a master "
+                    + "with a node's store and key file instead: rota-master serve --help"
+            )
+        }
+        return (file, authority)
     }
 
     /// Reads the cluster's keys from the store, holds the cluster if asked, and adds a token.

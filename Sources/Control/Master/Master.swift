@@ -63,9 +63,7 @@ package struct Master: Sendable {
             httpAddress: server.address,
             tags: origin.tags.merging(settings.pingTags) { $1 }
         )
-        let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
-            _ in
-        }
+        let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log)
         services.replica.observe { onPositionChange($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let gossip = services.gossip
@@ -111,8 +109,7 @@ package struct Master: Sendable {
             ),
             limiter: limiter,
             compat: CompatAPI(settings, services, operations, logs: logs) {
-                call in
-                try limiter.admit(call, .role(.reader))
+                try limiter.admit($0, .role(.reader))
             }
         )
     }

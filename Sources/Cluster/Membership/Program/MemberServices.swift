@@ -72,7 +72,7 @@ package struct MemberServices: Sendable {
             async throws ->
             any LeaseStore,
         log: DaemonLog,
-        onChange: @escaping @Sendable (GossipUpdate) -> Void
+        onChange: @escaping @Sendable (GossipUpdate) -> Void = { _ in }
     ) async throws -> MemberServices {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)

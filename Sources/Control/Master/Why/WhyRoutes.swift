@@ -47,18 +47,9 @@ struct WhyRoutes: RouteGroup {
         var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
         (facts.dueStatus, facts.waiting) = (question.dueStatus, waiting)
         (facts.before, facts.after) = (question.before, question.after)
-        facts.next = timeline.next(after: max(now, cursor ?? now))
-        while let decided = first.job.decidedAhead.first(where: {
-            facts.next.map($0.contains) == true
-        }) {
-            facts.next = timeline.next(after: decided.through)
-        }
-        if let span = timeline.span(at: question.at) {
-            facts.calendars = CalendarExplanation.lines(
-                on: question.at,
-                in: span,
-                zones: master.zones
-            )
+        facts.next = nextUndecided(after: max(now, cursor ?? now), of: first.job, along: timeline)
+        if let span = timeline.span(at: facts.at) {
+            facts.calendars = CalendarExplanation.lines(on: facts.at, in: span, zones: master.zones)
         }
         try await addRecords(of: record, to: &facts)
         facts.mayBeBackfilled = try await mayBeBackfilled(record, facts, along: timeline)
@@ -76,11 +67,8 @@ struct WhyRoutes: RouteGroup {
         }
         try await addWaits(of: record, for: caller(request), to: &facts)
         try await addQuotas(request.call, to: &facts)
-        facts.refusals = try await operations.rejections.refusals(
-            of: record,
-            app: job.spec.task.app
-        )
-        .map(\.summary)
+        let refusals = try await operations.rejections.refusals(of: record, app: job.spec.task.app)
+        facts.refusals = refusals.map(\.summary)
         if job.spec.timers != nil, request.query.at == nil {
             try await addTimers(of: record, to: &facts)
         }
@@ -91,6 +79,19 @@ struct WhyRoutes: RouteGroup {
             as: caller(request)
         )
         return VerdictView(facts, of: record.uid)
+    }
+
+    /// The first scheduled time after `time` that a wrong clock has not decided ahead.
+    private func nextUndecided(
+        after time: Instant,
+        of job: Job,
+        along timeline: JobTimeline
+    ) -> Instant? {
+        var next = timeline.next(after: time)
+        while let decided = job.decidedAhead.first(where: { next.map($0.contains) == true }) {
+            next = timeline.next(after: decided.through)
+        }
+        return next
     }
 
     /// Whether a time without runs may have had one in a backfill whose records were pruned.

@@ -8,6 +8,8 @@ internal import Vocabulary
 struct HTTPPlan {
     /// The header with the URL to call when asynchronous work ends.
     static let callbackHeader = "Rota-Callback"
+    /// The redirects that a request without side effects follows by default; others follow none.
+    private static let safeRedirectLimit = 5
 
     /// The request to make now, without its signature.
     private var call: HTTPCall
@@ -29,17 +31,6 @@ struct HTTPPlan {
         callback: String?
     ) throws(ValidationError) {
         let (order, values, compiled) = (context.order, context.values, context.order.templates)
-        // Parsing a template again throws the error that kept it from being compiled.
-        func template(
-            _ text: String,
-            _ known: TaskTemplate?
-        ) throws(ValidationError) -> TaskTemplate {
-            if let known { known } else { try TaskTemplate(text) }
-        }
-        func filled(_ text: String, _ known: TaskTemplate? = nil) throws(ValidationError) -> String
-        {
-            try template(text, known).filled(with: values)
-        }
         var task = task
         let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
@@ -54,21 +45,19 @@ struct HTTPPlan {
         if let payload, !headers.contains(named: "content-type") {
             headers.append(("Content-Type", mediaType(of: payload)))
         }
-        switch task.credentials {
-        case .basic(let user, let password)?:
-            let pair = "\(try filled(user)):\(try filled(password))"
-            headers.append(("Authorization", "Basic \(Base64.text(Array(pair.utf8)))"))
-        case .bearer(let token)?: headers.append(("Authorization", "Bearer \(try filled(token))"))
-        case nil: break
+        if let credentials = task.credentials {
+            headers.append(("Authorization", try authorization(for: credentials, with: values)))
         }
         if let callback { headers.append((Self.callbackHeader, callback)) }
         try checkSize(of: headers)
-        // By default, only requests without side effects follow redirects.
         let isSafe = ["GET", "HEAD"].contains(task.method)
-        redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
+        redirectLimit = task.redirectLimit ?? (isSafe ? Self.safeRedirectLimit : 0)
         redirectsLeft = redirectLimit
         fallbacks = task.fallbacks[...]
-        let body = if let payload { payload } else { try filled(task.body ?? "", compiled.body) }
+        let body =
+            if let payload { payload } else {
+                try template(task.body ?? "", compiled.body).filled(with: values)
+            }
         call = HTTPCall(
             method: task.method,
             url: try template(task.url, compiled.url).filledURL(
@@ -93,7 +82,7 @@ struct HTTPPlan {
         if let secret = task.signingSecret {
             // The idempotency key itself has dots, which separate the signed fields.
             let digest = Hashing.sha256(Array(order.idempotencyKey.utf8)).hexadecimal
-            signing = (try filled(secret), "msg_" + digest.prefix(32))
+            signing = (try TaskTemplate(secret).filled(with: values), "msg_" + digest.prefix(32))
         }
     }
 
@@ -183,6 +172,28 @@ struct HTTPPlan {
             ["content-type", Self.callbackHeader.lowercased()].contains($0.name.lowercased())
         }
         return signed(cancelCall, at: now)
+    }
+}
+
+/// Returns `compiled`, or parses `text` again to throw the error that kept it from being compiled.
+private func template(
+    _ text: String,
+    _ compiled: TaskTemplate?
+) throws(ValidationError) -> TaskTemplate {
+    if let compiled { compiled } else { try TaskTemplate(text) }
+}
+
+/// The value of the `Authorization` header, with the credentials' templates filled in.
+private func authorization(
+    for credentials: HTTPCredentials,
+    with values: [String: String]
+) throws(ValidationError) -> String {
+    switch credentials {
+    case .basic(let user, let password):
+        let user = try TaskTemplate(user).filled(with: values)
+        let password = try TaskTemplate(password).filled(with: values)
+        return "Basic \(Base64.text(Array("\(user):\(password)".utf8)))"
+    case .bearer(let token): return "Bearer \(try TaskTemplate(token).filled(with: values))"
     }
 }
 
