@@ -14,7 +14,7 @@ import Vocabulary
         return Message(key: ["k"], tenant: "shop", to: address, document, at: noon)
     }
 
-    @Test func `has every field that the ledger keeps, as it keeps it`() throws {
+    @Test func `has every stored field, with its stored value`() throws {
         var message = message()
         message.source = "job/report"
         message.job = "report"
@@ -63,7 +63,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("1", 30), ("true", 30), ("0", 0), ("45s", 45)])
-    func `is waited for by a duration or a yes`(text: String, seconds: Int) throws {
+    func `accepts a duration or a Boolean for wait, up to 60 s`(text: String, seconds: Int) throws {
         #expect(try SendingQuery(query: [("wait", text)]).wait == .seconds(seconds))
         #expect(throws: Problem.self) { try SendingQuery(query: [("wait", "61s")]) }
     }
@@ -85,7 +85,7 @@ import Vocabulary
         #expect(silence.encoded == stored && SilenceView(silence).value == stored)
     }
 
-    @Test func `of an incident has every field that the ledger keeps, as it keeps it`() throws {
+    @Test func `of an incident has every stored field, with its stored value`() throws {
         let told: Value = [["channel": "ops", "to": "ada", "policy": "p", "at": .of(noon)]]
         let stored: Value = [
             "id": "i1", "tenant": "shop", "kind": "lost", "subject": "etl", "since": .of(noon),

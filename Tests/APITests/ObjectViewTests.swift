@@ -34,7 +34,7 @@ import Vocabulary
         #expect(subject == .object(kind))
     }
 
-    @Test func `of jobs and calendars ask what their own do`() {
+    @Test func `have the same paths as the dedicated job and calendar endpoints`() {
         #expect(Endpoints.objects(of: .job).show("a").path == Endpoints.job("a").path)
         #expect(Endpoints.objects(of: .calendar).list().path == Endpoints.calendars().path)
     }

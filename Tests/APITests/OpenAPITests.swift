@@ -39,7 +39,7 @@ import Vocabulary
         try #require(document["components"]?["schemas"]?[name])
     }
 
-    @Test func `has its own parameters, and those that routers read for it`() {
+    @Test func `lists its own parameters and those that the router handles for it`() {
         let places = put.items("parameters").map { "\($0.text("in")) \($0.text("name"))" }
         let query = ["limit", "cursor", "size", "heavy", "from", "wait", "tenant"]
         let headers = ["If-Match", "If-None-Match", "Idempotency-Key", "Rota-New-Tenant"]
@@ -64,7 +64,7 @@ import Vocabulary
         #expect(put["responses"]?["204"]?["content"] == nil)
     }
 
-    @Test func `requires what is always there, and says where that may be null`() throws {
+    @Test func `marks fields that are always present as required, and nullable ones`() throws {
         let parcel = try schema("Parcel")
         #expect(parcel["required"] == ["name", "size", "sent"])
         #expect(parcel["properties"]?["size"]?["enum"] == ["small", "large"])

@@ -40,7 +40,7 @@ import Vocabulary
     }
 
     /// A tenant's admin may do that much to a user who has rights elsewhere.
-    @Test func `is of the role alone only if it removes nothing else either`() throws {
+    @Test func `counts as a role-only change only if it removes no other field`() throws {
         #expect(try UserChangeRequest(checking: ["role": .null]).changesOnlyRole)
         for other in ["mail", "language", "zone", "cluster_role"] {
             let patch = Value.object(["role": "reader", other: .null])
@@ -48,7 +48,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is shown with every field that the ledger keeps, as it keeps it`() throws {
+    @Test func `is shown with every stored field and its stored value`() throws {
         #expect(try UserView(ada()).value == ada().value)
     }
 }
@@ -56,7 +56,7 @@ import Vocabulary
 @Suite struct `A request for a token` {
     private let noon = Instant(unixSeconds: 1_800_000_000)
 
-    @Test func `is for a reader of the request's tenant, unless it says more`() throws {
+    @Test func `defaults to the reader role and the request's tenant`() throws {
         let plain = try TokenRequest(checking: ["name": "ci", "tenant": .null, "role": .null])
         #expect(
             try plain.scope(in: "shop", at: noon)
@@ -70,7 +70,7 @@ import Vocabulary
         #expect(scope.expires == noon.advanced(by: .seconds(3_600)))
     }
 
-    @Test func `has the request's tenant checked like one that is written`() throws {
+    @Test func `validates the default tenant like an explicit one`() throws {
         let request = try TokenRequest(checking: ["name": "w", "role": "worker", "app": "a"])
         let problem = try #require(throws: Problem.self) { try request.scope(in: "*", at: noon) }
         #expect(problem.errors.map(\.pointer) == ["#/app"])

@@ -26,7 +26,7 @@ import Vocabulary
         #expect(ParcelQuery().query.isEmpty)
     }
 
-    @Test func `take the word that is stored for a running run, as earlier releases do`() throws {
+    @Test func `accept open as an alias of running, as earlier releases do`() throws {
         let query = try RunFilterQuery(query: [("state", "open,running")])
         #expect(query.states == [OpenEnum(.open), OpenEnum(.open)])
     }
@@ -51,7 +51,7 @@ import Vocabulary
         ),
         ("wait=1h", #"wait: this is "1h"; write a duration from 0s to 9s"#),
     ])
-    func `are refused as they stand in the address`(text: String, detail: String) throws {
+    func `are quoted in the error when they are invalid`(text: String, detail: String) throws {
         let problem = try #require(throws: Problem.self) { try read(text) }
         #expect(problem.kind == .badRequest && problem.detail == detail)
     }

@@ -2,7 +2,7 @@ import ClusterAccess
 import Testing
 
 @Suite struct `The file of contexts` {
-    @Test func `loses no token to a second cluster of the same name`() {
+    @Test func `keeps both tokens when a second cluster with the same name is added`() {
         var file = ContextFile()
         let names = ["a", "b"].map {
             file.add(

@@ -76,7 +76,7 @@ import Vocabulary
         Instant(unixSeconds: 1_780_272_000 + hour * 3_600 + minute * 60)
     }
 
-    @Test func `latest runs once, for the newest, and skips a day of minutes in one row`() {
+    @Test func `misfire latest runs once, and records the other minutes as one skip`() {
         let world = world(spec("* * * * *", .latest))
         #expect(world.evidence.violations == [])
         let found = verdicts(world)
@@ -85,7 +85,7 @@ import Vocabulary
         #expect(found.rows == 1)
     }
 
-    @Test func `skip runs nothing of it`() {
+    @Test func `misfire skip runs none of the missed times`() {
         let world = world(spec("30 * * * *", .skip))
         #expect(world.evidence.violations == [])
         #expect(verdicts(world) == Verdicts(skipped: [.misfire: 24], rows: 1))
@@ -104,14 +104,14 @@ import Vocabulary
         #expect(verdicts(windowed).skipped == [.window: 18])
     }
 
-    @Test func `what was due in a pause is skipped as such`() {
+    @Test func `times that were due during a pause are skipped with the reason paused`() {
         let world = world(spec("30 * * * *", .all(limit: 100)), isPaused: true)
         #expect(world.evidence.violations == [])
         #expect(verdicts(world) == Verdicts(skipped: [.paused: 24], rows: 1))
     }
 
     @Test
-    func `a planned pause holds from its beginning to just before its end, but for starts by hand`()
+    func `a planned pause covers its start but not its end, and allows manual starts`()
         throws
     {
         var setup = Setup()

@@ -80,7 +80,7 @@ import Testing
 /// A sample of what `make sim-repairs` runs for a thousand hours.
 @Suite struct `A chain that is repaired repeatedly` {
     @Test(.tags(.randomized))
-    func `runs each step after the last attempt before it, one instant at a time`() {
+    func `runs each step after its predecessor's last attempt, one scheduled time at a time`() {
         for seed in 700_001...700_003 as ClosedRange<UInt64> {
             let scenario = Scenario(seed: seed, adding: .repairs, hours: 1)
             let outcome = scenario.run()

@@ -8,7 +8,7 @@ import Vocabulary
 
 /// Nodes that cannot read what a job does while their schedulers still have it.
 @Suite struct `A job that some nodes cannot read` {
-    @Test func `is left to those that can, and none of its runs is lost`() {
+    @Test func `is run by the nodes that can read it, and loses no runs`() {
         let world = World(seed: 7, setup: Setup(), mutant: nil)
         world.nodes = (0..<world.setup.nodes).map { SimulatedNode($0, in: world) }
         let master = SimulatedMaster(world)

@@ -57,8 +57,7 @@ import Testing
     }
 
     @Test(.tags(.integration), arguments: ways)
-    func `has all that the old one kept, and runs nothing twice`(_ way: [ClusterStore]) async throws
-    {
+    func `has all the old data, and runs nothing twice`(_ way: [ClusterStore]) async throws {
         let (kept, token) = try await backUpAndDestroy(way[0])
         let before = ticks
         // It has no n2, which ran most of the runs.

@@ -260,7 +260,7 @@ struct `A node that speaks other protocols` {
         }
     }
 
-    @Test func `is the admin of XXL-JOB's executors and scripts`() async throws {
+    @Test func `acts as the XXL-JOB admin server for executors and scripts`() async throws {
         try await with("xxl-job") { cluster, key in
             let (executor, base) = (Listener(), "POST /compat/xxl-job/\(key)")
             let server = try executor.serve()

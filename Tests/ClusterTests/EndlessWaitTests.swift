@@ -36,7 +36,7 @@ import Testing
         #expect(result.code == 6 && result.err.contains("its start was cancelled"), "\(result.err)")
     }
 
-    @Test func `for a run's message that no notifier saw before the last channel went`()
+    @Test func `end for a run's message if the notifier crashes and the last channel is deleted`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "10s")
@@ -60,7 +60,7 @@ import Testing
         #expect(reason?.contains("there is no channel ops") == true, "\(reason ?? "")")
     }
 
-    @Test func `for a message that a notifier left behind before the last channel went`()
+    @Test func `end for a retried message if the notifier crashes and the last channel is deleted`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "10s")

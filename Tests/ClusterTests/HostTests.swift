@@ -41,7 +41,7 @@ struct `Hosts that are set up by init and join` {
         #expect(wrong.code == 1 && wrong.out.contains("etc/node.conf:1: --tag is \"fast\""))
     }
 
-    @Test func `refuse a server with another certificate, and what would split a cluster`()
+    @Test func `refuse an untrusted certificate, and commands that would split a cluster`()
         async throws
     {
         let hosts = try await TestHosts()

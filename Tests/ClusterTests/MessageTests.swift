@@ -5,7 +5,7 @@ import Testing
 /// The whole way once; `Tests/Python/e2e/test_messages.py` has the providers.
 @Suite(.cleansUp) struct `Messages of a cluster` {
     @Test(.tags(.integration))
-    func `tell of a failure and its end, and keep their secrets`() async throws {
+    func `report a failure and the recovery, and reveal no secrets`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         // Any server will do that answers 200.
         let server = try #require(cluster.members["m1"]?.http)

@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func `get a rule that their node is given when it starts again`() async throws {
+    @Test func `get the host rule that is added when their node restarts`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try await apply(
             "{name: files, spec: {shell: 'test $(ulimit -n) = 77'}}",
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test(.needsRoot)
-    func `reach by SQL what their users may, and neither the store nor each other`() async throws {
+    func `run SQL as their own OS users, who cannot read the store or other data`() async throws {
         let cluster = try await cluster(rules: ["tenant shop user nobody\ntenant bank user daemon"])
         let file = try folder.make("shared", mode: 0o777) + "/shop.db"
         func run(_ statement: String, on path: String, as tenant: String) async throws -> String {

@@ -55,7 +55,7 @@ import Testing
         #expect(failure?.description.hasSuffix("ended with 4: 42\n") == true)
     }
 
-    @Test func `is cleaned up after, last first, also when the test throws`() async throws {
+    @Test func `has its cleanup run in reverse order, even if the test throws`() async throws {
         let test = try #require(Test.current)
         let done = Mutex<[Int]>([])
         await #expect(throws: CancellationError.self) {

@@ -23,8 +23,7 @@ import Testing
         [ -z "$(all_pids_of m1)" ] && echo gone
         """
 
-    @Test func `a member is known from its start on, and ended also without its pid`() async throws
-    {
+    @Test func `a member is found once launched, and stopped without its pid file`() async throws {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "rota-testnet-\(UUID().uuidString.prefix(8))")
         defer { try? FileManager.default.removeItem(at: folder) }

@@ -81,7 +81,7 @@ import Testing
     }
 
     @Test(.tags(.integration))
-    func `tell what ran, was late, was skipped, is paused and is to come`() async throws {
+    func `distinguish times that ran, were late, skipped, paused or are upcoming`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         let everySecond = "* * * * * *"
         try await add(

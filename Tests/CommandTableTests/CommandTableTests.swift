@@ -105,7 +105,7 @@ let garden = CommandTable(
         #expect(throws: UsageError.self) { try garden.parse(["bed", "list", "--only", "old,"]) }
     }
 
-    @Test func `words that name objects are known, and can be exchanged`() throws {
+    @Test func `arguments that name objects are identified, and can be replaced`() throws {
         let found = try invocation("water", "rose", "oak", "--skip", "ivy")
         #expect(found.nameArguments(in: garden).map(\.word).sorted() == ["oak", "rose"])
         let others = found.mappingNames(in: garden) { "\($0.kind)-\($0.word)" }
@@ -122,7 +122,7 @@ let garden = CommandTable(
         #expect(try invocation("water", "x", "--skip", "--force").texts("skip") == ["--force"])
     }
 
-    @Test func `help and version win over what follows them`() throws {
+    @Test func `--help and --version take precedence over later arguments`() throws {
         #expect(try garden.parse(["water", "--help", "--nonsense"]) == .help(for: ["water"]))
         #expect(try garden.parse(["bed", "-h"]) == .help(for: ["bed"]))
         #expect(try garden.parse(["-V"]) == .version)

@@ -52,7 +52,7 @@ import Vocabulary
         ),
     ]
 
-    @Test func `entries name the days they say`() throws {
+    @Test func `each entry includes or excludes exactly the days that it names`() throws {
         for (text, named, others) in Self.entries {
             let days = try CalendarDays(parsing: text)
             #expect(days.description == text)

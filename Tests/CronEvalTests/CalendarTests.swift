@@ -81,7 +81,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         #expect(daily.count(in: year) == 248)
     }
 
-    @Test func `the first workday on or after the 15th`() throws {
+    @Test func `a schedule for the 15th shifts to the next workday`() throws {
         let rule = CalendarRule(only: try chineseWorkdays(), shift: .next)
         let monthly = try schedule("0 9 15 * *", zone: "Asia/Shanghai", rule)
         #expect(
@@ -134,7 +134,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         )
     }
 
-    @Test func `a weekend's fires are one on Monday`() throws {
+    @Test func `weekend times that shift to Monday fire only once`() throws {
         let rule = CalendarRule(only: workweek, shift: .next)
         for text in ["0 9 * * SAT,SUN", "0 9 * * SAT,SUN,MON", "0 9 * * SUN"] {
             #expect(
@@ -145,7 +145,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         }
     }
 
-    @Test func `Friday the 13th, but no holiday`() throws {
+    @Test func `Friday the 13th is skipped or shifted if it is a holiday`() throws {
         let holiday = try days("2026-03-13")
         let left = try schedule("0 9 13 * +FRI", CalendarRule(except: [holiday]))
         #expect(try dates(left, from: "2026-01-01", before: "2027-01-01") == "02-13 11-13")
@@ -195,7 +195,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         #expect(try !schedule("@every 7d", thursday).neverFires)
     }
 
-    @Test func `a single instant keeps its time on another day`() throws {
+    @Test func `a one-off schedule keeps its time of day when it is shifted`() throws {
         let golden = try chineseWorkdays()
         let text = "@at 2026-02-15T09:00"
         for (shift, expected) in [
@@ -231,7 +231,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         )
     }
 
-    @Test func `an interval ends with its calendar's last day in the east, counted or listed`()
+    @Test func `an interval ends at local midnight on the calendar's last day, east of UTC`()
         throws
     {
         let rule = CalendarRule(only: DayCalendar(weekdays: 0b111_1111))

@@ -289,7 +289,7 @@ import Vocabulary
         )
     }
 
-    @Test func `what is between two changes is not counted in either pass`() throws {
+    @Test func `a repeated hour is counted once or twice, as the policy says`() throws {
         // Both passes of the repeated hour, and nothing else.
         let hour = try instant("2024-11-03T05:00:00Z")..<instant("2024-11-03T07:00:00Z")
         for (words, count) in [("first", 60), ("last", 60), ("both", 120), ("", 120)] {

@@ -74,7 +74,7 @@ import Vocabulary
         )
     }
 
-    @Test func `a day that the calendar leaves out meets no change`() throws {
+    @Test func `a clock change on a day that the calendar excludes causes no note`() throws {
         let weekdays = CalendarRule(only: DayCalendar(weekdays: DayCalendar.workweek))
         let told = try explain("30 1 * * *", calendar: weekdays)
         #expect(told.notes.isEmpty)

@@ -160,7 +160,7 @@ import Vocabulary
           2199-12 30-31
         """
 
-    @Test func `what the standard leaves open is decided`() throws {
+    @Test func `cases that the standard leaves open give the expected days`() throws {
         let rows = Self.decisions.split(separator: "\n")
         for (row, expected) in zip(rows, rows.dropFirst()) where !row.hasPrefix(" ") {
             let words = row.split(separator: " ")

@@ -262,7 +262,7 @@ import Vocabulary
         }
     }
 
-    @Test func `days of every year are known as such, and others are not`() throws {
+    @Test func `events on the same dates every year are distinguished from other rules`() throws {
         for (lines, expected) in [
             ("DTSTART:20201001\nRRULE:FREQ=YEARLY", "10-01"),
             ("DTSTART:20201001\nRRULE:FREQ=YEARLY;BYMONTH=10;BYMONTHDAY=1", "10-01"),

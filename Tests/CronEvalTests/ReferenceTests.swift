@@ -8,7 +8,7 @@ import Testing
 /// Random schedules, compared with `CronProof`'s reference; `make prove-cron` does it at length.
 ///
 /// `ROTA_CRON_CASES` schedules in all, drawn from `ROTA_CRON_SEED`.
-@Suite(.tags(.randomized)) struct `Search and reference` {
+@Suite(.tags(.randomized)) struct `The schedule search, compared with a reference` {
     static let environment = ProcessInfo.processInfo.environment
     static let schedules = environment["ROTA_CRON_CASES"].flatMap { Int($0) } ?? 3_000
     static let seed = environment["ROTA_CRON_SEED"].flatMap { UInt64($0) } ?? 20_241_103
@@ -37,12 +37,12 @@ import Testing
         #expect(tally.answers[.forward] ?? 0 > 500)
     }
 
-    @Test func `over years all days are those of fields and calendar`() throws {
+    @Test func `over several years, fire days match the cron fields and the calendar`() throws {
         let tally = try prove(.years)
         #expect(tally.answers[.forward] ?? 0 > 5_000)
     }
 
-    @Test func `intervals fire by their grid, on days of the calendar`() throws {
+    @Test func `intervals fire at multiples of their length, on the calendar's days`() throws {
         let tally = try prove(.intervals)
         #expect(tally.answers[.forward] ?? 0 > 1_000)
     }

@@ -75,7 +75,7 @@ import Vocabulary
         0\t0\t*\t*\t*|25-01-02 00:00
         """
 
-    @Test func `every measured line is accepted or refused, and fires first, as decided`() throws {
+    @Test func `each sample expression is rejected or has the expected first fire time`() throws {
         let start = try instant("2025-01-01T00:00:00Z")
         for row in Self.rows.split(separator: "\n") {
             let parts = row.split(separator: "|").map(String.init)

@@ -5,7 +5,7 @@ import CronJudge
 import Platform
 import Testing
 
-@Suite struct `Recorded judges` {
+@Suite struct `Recorded results of other cron implementations` {
     let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
     let recording: Recording
 
@@ -29,14 +29,14 @@ import Testing
         )
     }
 
-    @Test func `are many, and each answered every question`() {
+    @Test func `cover at least 2,000 cases, each with an answer from every implementation`() {
         #expect(recording.cases.count >= 2_000)
         for found in recording.cases {
             #expect(found.answers.count == Judge.allCases.count, "\(found.line)")
         }
     }
 
-    @Test func `agree with us, or differ as a rule says`() {
+    @Test func `agree with Rota, or differ in a way that a rule explains`() {
         // Every second: the slow evaluator takes its time, and `make verify-cron` asks for all.
         let cases = stride(from: 0, to: recording.cases.count, by: 2).map { recording.cases[$0] }
         let verification = verification(of: cases)

@@ -5,7 +5,7 @@ import CronJudge
 import Platform
 import Testing
 
-@Suite struct `The rules of the judges` {
+@Suite struct `The rules for comparing cron implementations` {
     let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
     let newYork = "America/New_York"
 
@@ -46,7 +46,7 @@ import Testing
         )
     }
 
-    @Test func `do not explain what we accept by mistake`() {
+    @Test func `do not excuse an expression that Rota accepts by mistake`() {
         #expect(
             verdict(.robfig, "0 3 * * 8", theirs: .rejected, ours: .never)
                 == .unexplained("ours is not what docs/reference/details/schedules.md says")

@@ -33,7 +33,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["A=", "SHELL=/", "CRON_TZ="])
-    func `counts what is set once for each line below`(_ assignment: String) {
+    func `counts a variable toward the size limit for each job below it`(_ assignment: String) {
         #expect(!outcome(assignment + long + "\n" + lines(10)).hasPrefix("At line"))
         #expect(outcome(assignment + long + "\n" + lines(90)).hasPrefix("At line 16, the jobs"))
     }
@@ -43,7 +43,7 @@ import Vocabulary
         #expect(outcome(lines(90), prefix: long).hasPrefix("At line 16, "))
     }
 
-    @Test func `is named by the first words of a command with thousands of wrappers`() throws {
+    @Test func `names a job with thousands of wrapper commands after the first word`() throws {
         let text = "@daily " + String(repeating: "env ", count: 5_000) + "/opt/report"
         let file = try CrontabFile(reading: Array(text.utf8), layout: .user)
         let zones = ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }

@@ -11,7 +11,7 @@ import Testing
         return entry.settings.environment
     }
 
-    @Test func `is refused if the variable's line is`() throws {
+    @Test func `is refused if the variable's assignment was refused`() throws {
         let command = Array("\n@daily rm -r \"${DIR}/\"\n".utf8)
         let refusal = CrontabFile.Content.refused(
             "it uses DIR, whose assignment above was refused; fix that line"

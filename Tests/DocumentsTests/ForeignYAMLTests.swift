@@ -7,12 +7,12 @@ import Vocabulary
         try YAML.parse(foreign: Array(text.utf8), limit: 1 << 20)
     }
 
-    @Test func `merges mappings below their own keys, the first before the second`() throws {
+    @Test func `merges with << so that own keys win, then the earlier mapping`() throws {
         let text = "- &a {x: 1, y: 1, z: 1}\n- &b {y: 2, w: 2}\n- {x: 0, <<: [*a, *b], z: 9, z: 0}"
         #expect(try read(text)[0].array?.last == ["x": 0, "y": 1, "z": 0, "w": 2])
     }
 
-    @Test func `may mark a text as one, and has no other tag`() throws {
+    @Test func `accepts the !!str tag, and refuses other tags`() throws {
         #expect(try read("[!!str 1, !!str null, 1]") == [["1", "null", 1]])
         #expect(throws: DocumentError.self) { try read("!!binary AA==") }
     }
@@ -21,7 +21,7 @@ import Vocabulary
         ("[]", "[*a, *a]", "values"), (String(repeating: "x", count: 999), "[*a, *a]", "bytes"),
         ("x", "[*a]", "deep"),
     ])
-    func `is bounded by what its aliases come to`(first: String, step: String, words: String) {
+    func `is limited in size after alias expansion`(first: String, step: String, words: String) {
         let text = "- &a \(first)\n" + String(repeating: "- &a \(step)\n", count: 70)
         let error = #expect(throws: DocumentError.self) { try read(text) }
         #expect(error?.description.contains(words) == true)

@@ -242,7 +242,7 @@ import Vocabulary
         #expect(cluster.nodes[3].list.refusals == 1)
     }
 
-    @Test func `that were refused before a restart are refused once more, and not for ever`() {
+    @Test func `that a member refused are refused once more after its restart, then recovered`() {
         let cluster = Simulator(5, seed: 12)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -260,7 +260,7 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    @Test func `count as needed by members that are there or were within the hour`() {
+    @Test func `are tracked by the positions of members that were seen within a given time`() {
         let cluster = Simulator(4, seed: 13)
         cluster.startAll()
         cluster.run(for: .seconds(5))

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Members` {
-    @Test func `are given work and asked about it if they are nodes and alive`() {
+    @Test func `count as alive nodes or as present according to their role and state`() {
         var members: [Member] = []
         for role in MemberRole.allCases {
             for state in MemberState.allCases {

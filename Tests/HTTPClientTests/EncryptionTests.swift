@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func `is not made without what either side asks for`() async throws {
+    @Test func `fails without a trusted server and a valid client certificate`() async throws {
         guard case .notTrusted = await problem(HTTPIdentity()) else {
             Issue.record("a stranger's server was trusted")
             return

@@ -223,7 +223,7 @@ import Testing
         #expect(try await client.send(HTTPCall(url: second.url)).text == "two")
     }
 
-    @Test func `under load loses no process`() async throws {
+    @Test func `under load does not crash the process`() async throws {
         for _ in 0..<20 {
             let server = try HTTPServer(settings: HTTPServerSettings()) { request in
                 request.path == "/feed"

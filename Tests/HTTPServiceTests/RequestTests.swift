@@ -236,7 +236,7 @@ import Vocabulary
     /// No body is sent, since a client that is still sending may see the connection close before
     /// the response.
     @Test(arguments: ["", "Expect: 100-continue\r\n"])
-    func `by far is answered without being read`(expectation: String) async throws {
+    func `by far gets 413 before its body is read`(expectation: String) async throws {
         let server = try server()
         let connection = RawConnection(port: server.port)
         await connection.write(

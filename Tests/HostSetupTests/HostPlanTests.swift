@@ -33,7 +33,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("127.0.0.1:0", "127.0.0.1:8470"), ("[2001:db8::7]:0", "[::]:8470")])
-    func `listens where its address is reached`(address: String, listen: String) throws {
+    func `derives the listen address from its address`(address: String, listen: String) throws {
         var plan = HostPlan()
         plan.address = SocketAddress(address)
         #expect(try plan.settingsText(of: .master).contains("\nlisten = \(listen)\n"))

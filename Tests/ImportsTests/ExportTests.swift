@@ -48,7 +48,7 @@ import Vocabulary
         ("0 3 1 * */2", "0 3 1 * 0-6/2"),
         ("0 3 ? * 1/2", "0 3 * * 1-6/2"), ("TZ=UTC 0 3 */2 * 1", "TZ=UTC 0 3 1-31/2 * 1"),
     ])
-    func `keeps the days of Go's cron`(theirs: String, ours: String) throws {
+    func `keeps the day matching of Go's cron library`(theirs: String, ours: String) throws {
         #expect(
             try ImportKind.kubernetes.job(in: Self.cronJob("a", theirs)).spec.text("schedule")
                 == ours

@@ -20,7 +20,7 @@ import Vocabulary
         return KubernetesCronJob.translate(source, as: .pod(cluster: "prod")).spec
     }
 
-    @Test func `is judged by its default container, if it has that container`() {
+    @Test func `takes its result from its default container, if that container exists`() {
         #expect(spec(container: "dump").text(at: "pod.container") == "dump")
         #expect(spec(container: "other").text(at: "pod.container") == nil)
     }

@@ -53,7 +53,7 @@ import Vocabulary
         #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")
     }
 
-    @Test func `gives no time zone to a timer that has two`() throws {
+    @Test func `refuses a systemd timer with two time zones`() throws {
         let timer = "[Timer]\nOnCalendar=1:00 Asia/Tokyo\nOnCalendar=2:00 Europe/Berlin\n"
         let refused = try ImportKind.systemd.job(in: timer + "[Service]\nExecStart=/a")
         #expect(refused.refusal == "Timer.OnCalendar: a job can have only one time zone")

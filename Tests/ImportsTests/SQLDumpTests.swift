@@ -44,7 +44,7 @@ import Vocabulary
         ("(id) VALUES (@id + 1)", "has an expression"),
         ("(id) VALUES (1); UPDATE xxl_job_info SET id = 2", "changes rows"),
     ])
-    func `is refused where only a database could tell`(rest: String, words: String) {
+    func `is refused if its SQL is incomplete or must be executed`(rest: String, words: String) {
         let problem = #expect(throws: Problem.self) {
             try ImportKind.xxlJob.jobs(in: "INSERT INTO xxl_job_info " + rest)
         }

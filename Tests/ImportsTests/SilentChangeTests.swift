@@ -85,7 +85,7 @@ import Vocabulary
         #expect(try ImportKind.kubernetes.job(in: cronJob(pod)).refusal?.contains(words) == true)
     }
 
-    @Test func `and reads no further in a container that aliases have made huge`() throws {
+    @Test func `and refuses a container that YAML aliases have made too large`() throws {
         let words =
             "&a " + String(repeating: "x", count: 30_000) + String(repeating: ", *a", count: 40)
         let job = try ImportKind.kubernetes.job(in: cronJob("containers: [{command: [\(words)]}]"))

@@ -137,7 +137,7 @@ import Vocabulary
             ("[Unit]\nOdd=1", .unknown), ("[Odd]\nA=1", .unknown),
         ] as [(String, Difference?)]
     )
-    func `pauses its job if it changes it`(lines: String, kind: Difference?) throws {
+    func `pauses the job if it would behave differently`(lines: String, kind: Difference?) throws {
         #expect(try job(lines).unaccepted == [kind].compactMap(\.self))
         #expect(try (job(lines).manifest["pause"] == nil) == (kind == nil))
     }

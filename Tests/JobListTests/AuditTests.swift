@@ -147,7 +147,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a row that is newer in the store is left to its change`() async throws {
+    @Test func `a repair skips a row that is newer in the store than the replica`() async throws {
         var history = History()
         history.commitJobs(3)
         let replica = try open()

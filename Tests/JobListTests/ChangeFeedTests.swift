@@ -134,8 +134,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a slow cursor that compaction overtakes is told so and skips nothing`() async throws
-    {
+    @Test func `a slow cursor gets an error when compaction passes it`() async throws {
         var history = History()
         history.commitJobs(10)
         _ = try await replica.apply(history.batches)

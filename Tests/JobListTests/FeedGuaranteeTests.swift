@@ -42,7 +42,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized), arguments: FeedMode.allCases)
-    func `ordered, unique, whole: a watcher that comes and goes ends with the list`(
+    func `a watcher that reconnects repeatedly gets each change once, in order, and misses none`(
         mode: FeedMode
     ) async throws {
         for seed in UInt64(1)...10 {
@@ -133,7 +133,7 @@ import Vocabulary
         )
     }
 
-    @Test func `latest: resumes far below the log, down to the floor of tombstones`() async throws {
+    @Test func `in latest mode a cursor can resume back to the tombstone horizon`() async throws {
         var history = History()
         history.commitJobs(30)
         let old = history.head.revision
@@ -209,7 +209,7 @@ import Vocabulary
         #expect(try await cursor.next(timeout: .zero) == [.put(batch.records[0])])
     }
 
-    @Test func `a watcher that is far behind is told once, by count or by age`() async throws {
+    @Test func `a watcher that lags by count or by age is notified once`() async throws {
         var history = History()
         history.commitJobs(60)
         let replica = try replica()
@@ -345,7 +345,7 @@ import Vocabulary
         #expect(await replica.position() == history.head)
     }
 
-    @Test func `etcd 21174 and 22294: six hundred compacted watchers all end and none stays`()
+    @Test func `etcd 21174 and 22294: compaction ends all 600 watchers, and none is left waiting`()
         async throws
     {
         var history = History()

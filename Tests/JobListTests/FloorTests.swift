@@ -116,7 +116,7 @@ import Vocabulary
         #expect(await stale.audit().sums == replica.audit().sums)
     }
 
-    @Test func `the floor of tombstones comes with a snapshot`() async throws {
+    @Test func `a snapshot carries the tombstone horizon`() async throws {
         var history = History()
         history.commitJobs(20)
         history.commit([(History.key("job-000007"), nil)])

@@ -125,7 +125,7 @@ import Vocabulary
         try await expect(later, in: try image())
     }
 
-    @Test func `is never the new list with the old one's log`() async throws {
+    @Test func `never combines the new list with the old write-ahead log`() async throws {
         _ = try await loaded()
         // A reader of the old file keeps its log from being removed when it is closed.
         do {

@@ -53,7 +53,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
     }
 
-    @Test func `history is kept to the limit and no hole opens below it`() async throws {
+    @Test func `history is trimmed to its limit, and what remains has no gaps`() async throws {
         var history = History()
         history.commitJobs(100)
         history.commit([(History.key("job-000000"), nil)])

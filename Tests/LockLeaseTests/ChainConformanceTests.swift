@@ -16,7 +16,7 @@ import Vocabulary
     ]
 
     @Test(arguments: BackEnd.allCases)
-    func `joins once, after the last attempt, with the results it names`(
+    func `starts a job with two parents once, after their last attempts, with the named results`(
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, diamond)

@@ -311,7 +311,7 @@ import Vocabulary
         #expect(try await fast.sessions().count == 1)
     }
 
-    @Test func `relies on no backlog from before the caches were reset`() async throws {
+    @Test func `discards the cached backlog when the caches are reset`() async throws {
         _ = try await fast.startOutlook(perJob: 1)
         #expect(await fast.backlogs.revision > 0)
         await fast.resetCaches()

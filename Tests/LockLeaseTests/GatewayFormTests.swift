@@ -227,7 +227,7 @@ import Vocabulary
         )
     }
 
-    @Test func `keeps the arrow between two addresses`() {
+    @Test func `decodes JSON escapes in an error message`() {
         let error = GatewayError(
             status: 503,
             body: Array(#"{"error":"a-\u003eb"}"#.utf8),

@@ -85,7 +85,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `leaves a claim of the old session behind`(_ backEnd: BackEnd) async throws {
+    func `refuses claims and results from the old session`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()

@@ -4,7 +4,7 @@ import Vocabulary
 
 @Suite struct `The job list` {
     @Test(arguments: BackEnd.allCases)
-    func `takes one revision per commit and chains them`(_ backEnd: BackEnd) async throws {
+    func `gives each commit one revision, linked to the last`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         #expect(try await fixture.store.identify().head == .start)
         let first = try await fixture.put("a")

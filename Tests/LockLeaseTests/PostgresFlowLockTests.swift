@@ -107,7 +107,7 @@ struct PostgresFlowLockTests {
     }
 
     @Test(arguments: [CommitLane.plain, .flows(tenant: "shop")])
-    func `an end in the wrong lane still takes its own tenant's lock`(
+    func `a completion in the wrong lane still takes its own tenant's lock`(
         _ lane: CommitLane
     ) async throws {
         let grants = try await flows.tick("a")

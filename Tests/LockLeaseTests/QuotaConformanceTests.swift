@@ -34,7 +34,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of starts holds for any hour`(_ backEnd: BackEnd) async throws {
+    func `of starts applies to a sliding one-hour window`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let (session, job) = (try await fixture.session(), try await fixture.put())
         try await fixture.other.post([RunQuota(running: nil, starts: 1).write(for: "default")])

@@ -116,7 +116,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keeps many runs without a job for as long as those of a deleted one`(
+    func `keeps runs whose job is missing for as long as those of a deleted job`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try fixture(backEnd)
@@ -158,7 +158,7 @@ import Vocabulary
         #expect(fences[0] > 13_000_000_000_000 && fences[1] > fences[0] + 1_000_000)
     }
 
-    @Test func `reads no object that members would refuse, or that belongs to a cluster`() {
+    @Test func `rejects invalid objects and cluster-owned objects in the backup`() {
         func isRead(_ change: (inout ObjectRecord) -> Void) -> Bool {
             var record = job
             change(&record)

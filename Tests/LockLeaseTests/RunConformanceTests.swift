@@ -234,7 +234,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of a new job stays above the fences of a pruned one`(_ backEnd: BackEnd) async throws {
+    func `of a recreated job gets a higher fencing token`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let old = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))

@@ -76,7 +76,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `does not hold for two parallel backfills of which one fills the other's many gaps`(
+    func `does not block a parallel backfill when a second one interleaves with its times`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
@@ -89,7 +89,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `gets a backfill through a chain that its schedule never leaves idle`(
+    func `runs a backfill even if scheduled runs keep the chain busy`(
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, line)
@@ -393,7 +393,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `that no longer holds refuses a retry`(_ backEnd: BackEnd) async throws {
+    func `that is no longer met blocks a retry`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, pay)
         flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.end(flow.tick("a"))

@@ -131,7 +131,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `keep the runs that a takeover spares, with their grace`(_ backEnd: BackEnd) async throws {
+    func `keep runs that a takeover excludes, with their grace`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let dead = try await fixture.session("dead")
         let taker = try await fixture.session("taker")

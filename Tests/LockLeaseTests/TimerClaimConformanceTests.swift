@@ -263,7 +263,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `post their writes also if only the last of many changes`(_ backEnd: BackEnd) async throws
+    func `commit ledger writes even if only the last timer changes`(_ backEnd: BackEnd) async throws
     {
         let timers = try await TimerFixture(backEnd)
         let keys = (0..<200).map { "k\($0)" }

@@ -84,7 +84,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `runs once more if it is replaced while it runs, and not for a repetition`(
+    func `runs again if it is replaced while running, but not for a repeated request`(
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)

@@ -75,7 +75,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `of a timer links to the request that has set its round`(_ backEnd: BackEnd) async throws {
+    func `of a timer links to the request that set the timer`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 1])
         let links = [1, .max].map { TraceContext(trace: Digest(high: .max, low: 2), span: $0) }
         func set(_ round: Int) async throws {

@@ -156,7 +156,7 @@ import Vocabulary
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }
 
-    @Test func `of many lost runs does not keep etcd from taking them over`() async throws {
+    @Test func `that is large does not stop etcd from taking over 50 lost runs`() async throws {
         let names = (0..<50).map { "job\($0)" }
         let flow = try await FlowFixture(
             .etcd,

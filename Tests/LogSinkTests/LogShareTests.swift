@@ -8,7 +8,7 @@ import Vocabulary
 
 extension LogSinkConformance {
     @Test(arguments: BackEnd.allCases)
-    func `a tenant loses no log while another has more`(_ backEnd: BackEnd) async throws {
+    func `pruning starts with the tenant that has the most logs`(_ backEnd: BackEnd) async throws {
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
         let runs = (0..<8).map { RunID("01RUN\($0)") }

@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test(arguments: [(61, 9, 9, "cba"), (60, 9, 9, "cb"), (61, 1, 9, "c"), (61, 9, 3, "cb")])
-    func `the last closed logs have text, and are within reach`(
+    func `recently closed logs are listed if not empty and within the age, count and size limits`(
         age: Int,
         count: Int,
         bytes: Int,

@@ -63,7 +63,7 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
-    func `goes by its job's count and age, and by its size`(_ backEnd: BackEnd) async throws {
+    func `is pruned by count, age and total size`(_ backEnd: BackEnd) async throws {
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
         var logs = (1...6).map { log("R\($0)", lines: 1) }

@@ -25,7 +25,7 @@ import Vocabulary
         #expect(CalendarDocument.encodeSpec(CalendarSpec()) == [:])
     }
 
-    @Test func `a stored calendar reads back with what it said before`() throws {
+    @Test func `a stored calendar reads back with its previous definitions`() throws {
         var spec = try CalendarDocument.decodeSpec(value(Self.whole))
         var body = CalendarBody(spec: spec)
         for step in Int64(1)...6 {

@@ -43,7 +43,7 @@ import Vocabulary
         #expect(eras.map(\.until) == [at(90), at(95)])
     }
 
-    @Test func `any other edit leaves no era`() {
+    @Test func `other edits add no period to the schedule history`() {
         var other = job.spec
         other.task = .shell(ShellTask(command: "y"))
         other.overlap = .queue
@@ -51,7 +51,7 @@ import Vocabulary
         #expect(edited == Job(spec: other))
     }
 
-    @Test func `a pause and its end are two eras`() {
+    @Test func `pausing and resuming each add a period to the schedule history`() {
         let paused = job.paused(reason: "moving", at: at(10))
         #expect(paused.pause == Pause(reason: "moving", since: at(10)))
         #expect(paused.eras == [era("@hourly", until: 10)])
@@ -63,7 +63,7 @@ import Vocabulary
         #expect(job.resumed(at: at(5)) == job)
     }
 
-    @Test func `a pause that ran out ended at its own end`() {
+    @Test func `an expired pause is recorded with its own end time`() {
         let paused = job.paused(reason: "", until: at(15), at: at(10))
         let expected = [era("@hourly", until: 10), era("@hourly", isPaused: true, until: 15)]
         #expect(paused.resumed(at: at(60)).eras == expected)

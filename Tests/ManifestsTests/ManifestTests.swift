@@ -38,7 +38,7 @@ extension ManifestCheck {
         #expect(read.map(\.encoded) == written)
     }
 
-    @Test func `is of a job unless it says otherwise, and may be what the cluster has shown`()
+    @Test func `is of kind job by default, and may include the read-only fields of a response`()
         throws
     {
         let shown: Value = ["name": "a", "tenant": "shop", "uid": "1", "status": [:], "spec": [:]]
@@ -137,7 +137,7 @@ extension ManifestCheck {
 
 @Suite struct `A kind of object` {
     @Test(arguments: ManifestKind.allCases)
-    func `is the same to the list and to its quota`(kind: ManifestKind) {
+    func `maps to an object kind and a quota of the same name`(kind: ManifestKind) {
         #expect(kind.objectKind.manifestKind == kind)
         #expect(kind.objectKind.rawValue == kind.rawValue)
         #expect(kind.objectKind.quota?.rawValue == kind.plural)
@@ -149,7 +149,7 @@ extension ManifestCheck {
         #expect(kind.referencedKinds.allSatisfy(earlier.contains))
     }
 
-    @Test func `names all that its spec does`() throws {
+    @Test func `lists every object that its spec refers to`() throws {
         let specs = try items(
             """
             - schedule: '@daily'

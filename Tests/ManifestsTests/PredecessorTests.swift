@@ -4,7 +4,7 @@ import Manifests
 import Testing
 import Vocabulary
 
-@Suite struct `The job before another` {
+@Suite struct `A job's predecessor` {
     private func after(_ yaml: String) throws -> [String] {
         let text = Array("{shell: date, after: \(yaml)}".utf8)
         let spec = try #require(YAML.parse(text, texts: .ofManifests).first)
@@ -17,7 +17,7 @@ import Vocabulary
         #expect(try after("[2024, 1.50, load]") == ["1.50", "2024", "load"])
     }
 
-    @Test(arguments: ["-1", "1.50"]) func `is no other number`(number: String) {
+    @Test(arguments: ["-1", "1.50"]) func `cannot be a negative or decimal number`(number: String) {
         #expect(throws: Problem.self) { try after(number) }
     }
 }

@@ -35,7 +35,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         }
     }
 
-    @Test func `is never misread as people ask for it`() throws {
+    @Test func `is either read correctly or refused, for a corpus of sample requests`() throws {
         let wishes = try rows("wishes.tsv")
         var read = 0
         for (sentence, meaning) in wishes {
@@ -185,7 +185,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         ("* * * * *", ""), ("* 9-17 * * 1-5", ""), ("*/10 * * * * *", ""), ("@every 5m", ""),
         ("@weekly", ""),
     ])
-    func `has its note`(text: String, codes: String) throws {
+    func `in a schedule gets the matching note`(text: String, codes: String) throws {
         #expect(
             try Schedule(parsing: text, in: zones).notes.map(\.code).joined(separator: " ") == codes
         )

@@ -105,7 +105,7 @@ import Vocabulary
         #expect(strict.faults(of: try read(yaml)) == [fault])
     }
 
-    @Test func `is open to patches and later fields where it only describes`() throws {
+    @Test func `accepts patches and unknown fields in its descriptive form`() throws {
         let schema = described(ManifestKind.job.shape)
         let checker = SchemaChecker(schema)
         let patch = "{http: {url: null, headers: {A: null}}, shell: null, later: 1, keep: {}}"

@@ -89,7 +89,7 @@ import Vocabulary
         #expect(refusal?.errors.count == Problem.errorLimit + 1)
     }
 
-    @Test func `gives schedulers, of a job, just the fields that its table says`() throws {
+    @Test func `gives schedulers a job outline that matches the full job`() throws {
         let specs = taken(.job, of: 1_000)
         try #require(specs.count > 100)
         for (seed, spec) in specs {
@@ -103,7 +103,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is shown in the order of its table, if it is a tenant's too`() {
+    @Test func `is written in table order, including a tenant's defaults`() {
         let defaults: Value = ["retries": 1, "time_zone": "UTC"]
         let tenant: Value = ["kind": "tenant", "spec": ["defaults": defaults]]
         let text = YAML.text(tenant, keyOrder: .ofManifests)

@@ -22,7 +22,7 @@ import Vocabulary
         )
     }
 
-    @Test func `has its role among its limits, if it has any`() throws {
+    @Test func `stores its role under limited if it has an app or an expiry`() throws {
         var scope = TokenScope(name: "ci", tenant: "shop", role: .editor)
         let plain = #"{"name":"ci","role":"editor","tenant":"shop"}"#
         #expect(scope.body == Array(plain.utf8))

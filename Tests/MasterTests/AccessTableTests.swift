@@ -20,7 +20,7 @@ struct `Every route` {
         }.map { (String($0[0]), String($0[1])) }
     }
 
-    @Test func `lets in whom the table says`() async throws {
+    @Test func `admits exactly the callers that the access table lists`() async throws {
         let cluster = try await MasterCluster()
         var tokens = [
             ("nobody", "none"),

@@ -27,7 +27,7 @@ import Vocabulary
         )
     }
 
-    @Test func `takes out a window's beginning and not its end, and nothing twice`() throws {
+    @Test func `suppresses starts from a pause's start until its end, each only once`() throws {
         var table = AgendaTable(hour(0)..<hour(8))
         try add("a", "0 * * * *", to: &table) { job in
             job.plannedPauses = [(2, 5), (3, 4), (4, 6)].map {
@@ -70,7 +70,7 @@ import Vocabulary
     }
 
     @Test(arguments: YardStore.all)
-    func `has a tenant's jobs with the followers that will run`(_ store: YardStore) async throws {
+    func `lists a tenant's jobs with the followers that will run`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             let hour = hours(desk)
             try await desk.save("job", "load", hourly)
@@ -98,7 +98,7 @@ import Vocabulary
     }
 
     @Test(arguments: YardStore.all)
-    func `has pauses, of which one can be taken back alone`(_ store: YardStore) async throws {
+    func `lists pauses, which can be cancelled individually`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             let hour = hours(desk)
             for name in ["a", "b"] { try await desk.save("job", name, hourly) }

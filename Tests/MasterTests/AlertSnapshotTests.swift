@@ -60,8 +60,8 @@ extension Desk {
     }
 }
 
-@Suite(.tags(.integration)) struct `Who is told` {
-    @Test func `is said of a job, but not to an app`() async throws {
+@Suite(.tags(.integration)) struct `The alerting API` {
+    @Test func `lists a job's recipients, but not for an app's token`() async throws {
         try await Desk.withAlerts { desk in
             #expect(try await desk.get("jobs/a/audience").column("after_ms") == [0, 900_000])
             #expect(try await desk.get("jobs/b/audience")["items"] == [])
@@ -79,7 +79,7 @@ extension Desk {
         }
     }
 
-    @Test func `is said of an incident, with who is next until it is taken on`() async throws {
+    @Test func `lists an incident's alerts, and planned ones until acknowledged`() async throws {
         try await Desk.withAlerts { desk in
             let alert = try await desk.alerts { $0.wasRefused = true }[0]
             let path = "attention?incident=\(alert.thread)"
@@ -105,7 +105,7 @@ extension Desk {
         }
     }
 
-    @Test func `is tried with a policy that is not saved`() async throws {
+    @Test func `simulates a policy that is not saved`() async throws {
         try await Desk.withAlerts { desk in
             for job in ["a", "b"] { try await desk.runs(1, of: job, ending: .failed) }
             func simulate(_ body: Value) async throws -> Value {
@@ -124,7 +124,7 @@ extension Desk {
         }
     }
 
-    @Test func `is shown a template that is not saved`() async throws {
+    @Test func `previews a template that is not saved`() async throws {
         try await Desk.withAlerts { desk in
             let run = Value.string(try await desk.runs(1, of: "a", ending: .failed)[0])
             let spec: Value = ["title": "{{state}} {{job}} {{node}}"]
@@ -159,7 +159,7 @@ extension Desk {
         }
     }
 
-    @Test func `offers the policy that the command makes`() async throws {
+    @Test func `suggests the same policy that channel add creates`() async throws {
         try await Desk.with { desk in
             try await desk.save("channel", "ops", ["type": "sendmail"])
             try await desk.save("channel", "bot", ["type": "telegram", "secret": "1:token"])
@@ -202,7 +202,7 @@ extension Desk {
         }
     }
 
-    @Test func `is none that waits, is private, pages, or is another tenant's`() async throws {
+    @Test func `cannot be pending, private, a paging alert or another tenant's`() async throws {
         try await Desk.withAlerts { desk in
             let sent = try await desk.alerts(minutes: [0, 20])
             let waiting = try await desk.alerts { _ in }[0]

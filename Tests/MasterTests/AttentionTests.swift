@@ -10,7 +10,7 @@ import Vocabulary
 
 /// What these are to catch: "all is well" while it is not.
 @Suite(.tags(.integration), .serialized)
-struct `What a master says needs somebody` {
+struct `A problem that a master reports` {
     private func items(_ cluster: MasterCluster) async throws -> [String: Value] {
         let summary = try await cluster.ask("GET", "/v1/cluster").document
         let items = summary["attention"]?.array ?? []

@@ -28,7 +28,7 @@ import Vocabulary
         findings.filter { $0.status != .ok }.map { "\($0.status.rawValue) \($0.check)" }
     }
 
-    @Test func `hold secrets back for an old member that is down, and nothing else`() {
+    @Test func `counts an old member that is down as lacking secrets, but not apply sets`() {
         let members = [
             node("a"), node("b", .failed, release: "0.2.0"), node("c", .left, release: "0.2.0"),
         ]
@@ -72,7 +72,7 @@ import Vocabulary
         }
     }
 
-    @Test func `compares the members that are there`() {
+    @Test func `checks versions and reachability of the members that have not left`() {
         #expect(
             troubles(
                 FleetChecks.of([node("a"), node("b", .left, release: "0.1.0")], liveNodes: [])

@@ -5,13 +5,13 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a command that hits more, or other things, than were meant.
-@Suite struct `What a command chooses` {
+@Suite struct `A command that selects objects` {
     private func waiting(_ options: String = "", _ desk: Desk) async -> [String] {
         await desk.done("run list --state waiting -o json \(options)").document.items("items")
             .map { $0.text("job") }
     }
 
-    @Test func `is not all jobs for a filter with a hole, nor more than a list shows`() async throws
+    @Test func `refuses an empty filter term or a conflicting combination of filters`() async throws
     {
         try await Desk.with { desk in
             for name in ["web/a", "db"] {
@@ -30,7 +30,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is a group that is called like its kind`() async throws {
+    @Test func `matches a name prefix that equals the name of the kind`() async throws {
         try await Desk.with { desk in
             for name in ["pool/a", "pool/b1", "b2"] { await desk.done("pool add \(name) limit=1") }
             #expect(await desk.done("pool rm 'pool/b*' --yes -o name").output == "pool/pool/b1\n")
@@ -41,7 +41,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is the run of a job that is called like a run or a start`() async throws {
+    @Test func `finds the run of a job whose name looks like a run or start id`() async throws {
         try await Desk.with { desk in
             var runs: [String: String] = [:]
             for name in ["db", "42", "run/db", "start/db", "job/db"] {
@@ -58,7 +58,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is the newest run of a job for its app's token too`() async throws {
+    @Test func `finds a job's newest run with an app's token too`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("bill/j", ["shell": "true", "schedule": "@daily"])
             let run = try await desk.runs(1, of: "bill/j", ending: .failed)[0]
@@ -70,7 +70,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is a new job of an app for its token, and no other`() async throws {
+    @Test func `lets an app's token add only new jobs of that app`() async throws {
         try await Desk.with { desk in
             let token = await desk.done("token add ci --role editor --app bill").output
             func add(_ name: String) async -> ExitCode {
@@ -83,14 +83,14 @@ import Vocabulary
         }
     }
 
-    @Test func `is no deadline that has passed`() async throws {
+    @Test func `refuses a drain deadline in the past`() async throws {
         try await Desk.furnished { desk in
             #expect(await desk.rota("node drain north --deadline yesterday --yes").code == .usage)
             await desk.done("node drain north --deadline now --yes")
         }
     }
 
-    @Test func `is changed in whole, although its jobs follow one another`() async throws {
+    @Test func `changes all matched jobs, even if one comes after another`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("etl/z")
             try await desk.cluster.make("etl/a", ["shell": "true", "after": "etl/z"])
@@ -100,7 +100,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is named as far as it was started, if the rest is refused`() async throws {
+    @Test func `reports the jobs that it started before one was refused`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make(
                 "a",
@@ -116,7 +116,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["pool add db limit=1", "secret add db"])
-    func `is not what somebody else has just added`(line: String) async throws {
+    func `does not overwrite an object that was added concurrently`(line: String) async throws {
         try await Desk.with { desk in
             let other = try await Desk(at: desk.cluster)
             other.state.withLock { $0.input = [97] }

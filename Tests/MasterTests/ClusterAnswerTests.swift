@@ -7,7 +7,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration)) struct `Answers about the cluster` {
+@Suite(.tags(.integration)) struct `Responses of the cluster endpoints` {
     /// Programs rely on a field's being there, null or not, and on its type.
     @Test func `have their fields`() async throws {
         let cluster = try await MasterCluster()
@@ -64,7 +64,7 @@ import Vocabulary
             ("/v1/import:crontab", ["text": "", "user_field": .null], "#/user_field"),
         ] as [(String, Value, String)]
     )
-    func `refuse what would be misread`(path: String, body: Value, pointer: String) async throws {
+    func `point to the invalid field`(path: String, body: Value, pointer: String) async throws {
         let cluster = try await MasterCluster()
         let refused = try await cluster.ask("POST", path, body)
         #expect(refused.status == 422)
@@ -72,7 +72,7 @@ import Vocabulary
         try await cluster.end()
     }
 
-    @Test func `look at the size of a stranger's request before they read it`() async throws {
+    @Test func `refuse an oversized join request with 413`() async throws {
         let cluster = try await MasterCluster()
         let noise = String(repeating: "x", count: 5_000)
         #expect(

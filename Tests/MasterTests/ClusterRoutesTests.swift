@@ -16,8 +16,8 @@ import Vocabulary
 @testable import Membership
 
 @Suite(.tags(.integration), .serialized)
-struct `Members as a master tells of them` {
-    @Test func `are well, or it says what is wrong with each`() async throws {
+struct `Members in a master's report` {
+    @Test func `are healthy, or listed with their problems`() async throws {
         let cluster = try await MasterCluster()
         let (sound, ill) = (try await cluster.open("n1"), try await cluster.open("n2"))
         for member in [sound, ill] { await member.join() }
@@ -80,11 +80,11 @@ struct `Members as a master tells of them` {
         (0, "ok"), (250, "ok"), (-250, "ok"), (251, "skewed"), (-251, "skewed"), (1_000, "skewed"),
         (1_001, "out"), (-1_001, "out"),
     ])
-    func `have clocks that are well, off, or out of the race`(milliseconds: Int, word: String) {
+    func `have a clock status that depends on their offset`(milliseconds: Int, word: String) {
         #expect(MemberSnapshot.clock(.milliseconds(milliseconds)).word == word)
     }
 
-    @Test func `are forgotten by a new key only when they are gone`() async throws {
+    @Test func `can be excluded from a new key only after they have left`() async throws {
         let cluster = try await MasterCluster()
         let thief = try await cluster.open("n1")
         await thief.keys.sync()

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 @testable import Master
 
-@Suite struct `What the console asks of a master` {
+@Suite struct `The web console on a master` {
     @Test func `its files are all built in, as they are in their folder`() throws {
         let folder = URL(filePath: #filePath).appending(path: "../../../console").standardized
         let paths = try FileManager.default.subpathsOfDirectory(atPath: folder.path).filter {
@@ -44,7 +44,7 @@ import Vocabulary
         try await cluster.end()
     }
 
-    @Test func `the load counts each start in its part, and none in a pause`() async throws {
+    @Test func `the load counts starts per interval, and excludes paused jobs`() async throws {
         let cluster = try await MasterCluster()
         for (name, schedule) in ["a": "*/10 * * * *", "b": "15 0 * * 1-5", "c": "* * * * *"] {
             try await cluster.make(name, ["shell": "true", "schedule": .string(schedule)])

@@ -70,7 +70,7 @@ struct `Credentials in edits` {
         try await cluster.end()
     }
 
-    @Test func `may be two in a channel, which has a secret for one`() async throws {
+    @Test func `may be literal in a channel's header if its secret is in use`() async throws {
         let cluster = try await MasterCluster()
         func status(_ headers: Value) async throws -> Int {
             let spec: Value = [
@@ -87,7 +87,7 @@ struct `Credentials in edits` {
         try await cluster.end()
     }
 
-    @Test func `stay sealed in a channel only while they travel as safely`() async throws {
+    @Test func `keep a channel's stored secret only with the same host and TLS`() async throws {
         let cluster = try await MasterCluster()
         let mail: Value = [
             "type": "mail", "url": "smtp://mail.example.org", "from": "rota@example.org",

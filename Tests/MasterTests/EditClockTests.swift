@@ -16,7 +16,7 @@ import Vocabulary
         wall.duration(to: clock(others).now).milliseconds
     }
 
-    @Test func `is that of most clocks, whatever this master's says`() {
+    @Test func `follows the majority of clocks, even if this master's clock differs`() {
         #expect(correction([]) == 0)
         #expect(correction([-8_000, -8_010, -7_990]) == -7_995)
         #expect(correction([3_600_000, 3_600_000]) == 3_600_000)
@@ -27,7 +27,7 @@ import Vocabulary
         #expect(correction([-8_000]) == 0)
     }
 
-    @Test func `has to be right where the store goes by it`() throws {
+    @Test func `is refused if accuracy is required and this master's clock is off`() throws {
         try clock([]).requireAccurateClock()
         try clock([100, 90]).requireAccurateClock()
         let problem = #expect(throws: Problem.self) {
@@ -37,7 +37,7 @@ import Vocabulary
         #expect(problem?.detail.contains("8000 ms ahead of the other members' clocks") == true)
     }
 
-    @Test func `waits at the beginning until everybody was asked`() async {
+    @Test func `is delayed at startup until the peers' clock offsets are known`() async {
         let offset = Mutex<Duration?>(nil)
         let asked = Mutex(0)
         let clock = EditClock(

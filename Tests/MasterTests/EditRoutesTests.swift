@@ -17,7 +17,7 @@ struct `Edits through a master` {
         answer.document["spec"]?["shell"]
     }
 
-    @Test func `that name no version build on what others did, and undo none of it`() async throws {
+    @Test func `without a version apply on top of concurrent edits, and undo none`() async throws {
         let cluster = try await MasterCluster()
         let any = ["If-Match": "*"]
         try await cluster.make("a")
@@ -64,7 +64,7 @@ struct `Edits through a master` {
         try await cluster.end()
     }
 
-    @Test func `that name no job delete none`() async throws {
+    @Test func `refuse to prune if the request contains no job`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let refused = try await cluster.ask("POST", "/v1/apply?prune=1", ["items": []])
@@ -92,7 +92,7 @@ struct `Edits through a master` {
             ),
         ] as [(String, Value, String)]
     )
-    func `refuse what they would misunderstand`(
+    func `are refused with a pointer to the invalid field`(
         path: String,
         body: Value,
         pointer: String
@@ -110,7 +110,7 @@ struct `Edits through a master` {
         try await cluster.end()
     }
 
-    @Test func `of what all tenants share want somebody of all tenants`() async throws {
+    @Test func `of nodes require a token for all tenants`() async throws {
         let cluster = try await MasterCluster()
         let node = try await cluster.open("n1")
         await node.join()
@@ -125,7 +125,7 @@ struct `Edits through a master` {
         try await cluster.end()
     }
 
-    @Test func `of a node name what is there, and commands that there are`() async throws {
+    @Test func `of a node suggest a valid command when a precondition fails`() async throws {
         let cluster = try await MasterCluster()
         let node = try await cluster.open("n2")
         await node.join()
@@ -144,7 +144,7 @@ struct `Edits through a master` {
         try await cluster.end()
     }
 
-    @Test func `name a number as it was written, and keep it so where it is text`() async throws {
+    @Test func `keep a number's original spelling in errors and in text fields`() async throws {
         let cluster = try await MasterCluster()
         func body(_ value: String) -> String {
             #"{"name":"a","spec":{"shell":{"command":"x","environment":{"A":\#(value)}}}}"#
@@ -169,7 +169,7 @@ struct `Edits through a master` {
         try await cluster.end()
     }
 
-    @Test func `are asked when they are due, from any time to any other`() async throws {
+    @Test func `create jobs whose scheduled times can be listed for a range`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let path = "/v1/jobs/a/next?from=2030-01-01T03:00:00Z&to=2030-01-03T03:00:00Z&n=10"

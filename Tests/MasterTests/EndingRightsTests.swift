@@ -16,7 +16,7 @@ struct `Rights at a master` {
         try await cluster.ask("POST", "/v1/tokens", options, token: maker).document
     }
 
-    @Test func `are listed and taken back within a tenant that is named`() async throws {
+    @Test func `are listed and revoked only within an explicitly named tenant`() async throws {
         let cluster = try await MasterCluster()
         _ = try await token(cluster, ["name": "of-bank", "tenant": "bank"])
         let id = try await token(cluster, ["name": "of-shop", "tenant": "shop"]).text("id")
@@ -47,7 +47,7 @@ struct `Rights at a master` {
         try await cluster.end()
     }
 
-    @Test func `are not taken back by a token's name, which is told its id`() async throws {
+    @Test func `are not revoked by token name, and the hint gives the id`() async throws {
         let cluster = try await MasterCluster()
         let id = try await token(cluster, ["name": "tmp"]).text("id")
         let answer = try await cluster.ask("DELETE", "/v1/tokens/tmp")
@@ -56,7 +56,7 @@ struct `Rights at a master` {
         try await cluster.end()
     }
 
-    @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
+    @Test func `are not gained through an old sign-in link after a promotion`() async throws {
         let cluster = try await MasterCluster()
         let admin = try await cluster.token(tenant: "shop", role: .admin)
         _ = try await cluster.ask("POST", "/v1/users?tenant=shop", ["name": "ada"])
@@ -135,7 +135,7 @@ struct `Rights at a master` {
 struct `A new tenant` {
     private static let header = "Rota-New-Tenant"
 
-    @Test func `is told by whichever edit makes it, and can be refused`() async throws {
+    @Test func `is reported by any edit that creates it, and can be refused`() async throws {
         let cluster = try await MasterCluster()
         let edits: [(method: String, path: String, body: Value)] = [
             ("POST", "/v1/jobs?tenant=t0", ["name": "a", "spec": ["shell": "true"]]),

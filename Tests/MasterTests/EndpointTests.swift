@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     /// A field that is tied to another one's property does not come back as it was.
-    @Test func `has examples that it reads without a fault, and writes as the same`() throws {
+    @Test func `has examples that decode without errors and encode to the same value`() throws {
         for type in payloads { try expectRoundTrip(of: type) }
     }
 
@@ -50,7 +50,7 @@ import Vocabulary
         }
     }
 
-    @Test func `says of each field, once, in sentences what it is`() {
+    @Test func `lists each field once, with help text that ends in a full stop`() {
         for shape in payloads.map({ $0.wireShape }) {
             #expect(
                 Set(shape.mappingNames).count == shape.mappingNames.count,

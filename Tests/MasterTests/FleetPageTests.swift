@@ -14,7 +14,7 @@ private let third = String(repeating: "x", count: PageLimits.bytes / 3)
 
 @Suite(.tags(.integration))
 struct `Pages of members and starts` {
-    @Test func `of starts end at their bytes, and say that there are more`() async throws {
+    @Test func `of starts end at the byte limit, and say that there are more`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let job = ObjectKey(tenant: "default", kind: .job, name: "a")
@@ -29,7 +29,7 @@ struct `Pages of members and starts` {
         try await cluster.end()
     }
 
-    @Test func `of members end at their bytes, and without a limit at nothing else`() {
+    @Test func `of members end at the byte limit, and have no default count limit`() {
         func page(of names: [String], troubles: [String] = []) -> ListPage<Encoded<MemberView>> {
             let members = names.map { name in
                 MemberView { member in
@@ -45,7 +45,7 @@ struct `Pages of members and starts` {
         #expect(many.items.count == 1_500 && many.next == nil)
     }
 
-    @Test func `of members go on behind their cursor`() async throws {
+    @Test func `of members continue after their cursor`() async throws {
         let cluster = try await MasterCluster()
         let node = try await cluster.open("n1")
         await node.join()

@@ -60,7 +60,7 @@ import Vocabulary
 }
 
 @Suite struct `A job in a chain` {
-    @Test func `is held to the approval before it at compatible endpoints too`() async throws {
+    @Test func `requires the preceding approval at compatible endpoints too`() async throws {
         let cluster = try await MasterCluster(compat: [.dkron, .xxlJob])
         try await cluster.make("sign-off", ["approval": ["by": ["ada"]]])
         try await cluster.make("release", ["after": "sign-off", "shell": "true"])

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration)) struct `A chain at a glance` {
+@Suite(.tags(.integration)) struct `The overview of a chain` {
     /// `load`, and after it `sum` and `mail`; `rescue` runs if `sum` fails.
     private func chain(at desk: Desk) async throws -> TestRuns {
         let jobs: [(String, Value)] = [
@@ -103,7 +103,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has the runs of timers, which are compared with no other`() async throws {
+    @Test func `includes runs of timers, which have no run to be compared with`() async throws {
         try await TimerDesk.with { timers in
             let desk = timers.desk
             try await desk.save("pool", "db", ["limit": 1])

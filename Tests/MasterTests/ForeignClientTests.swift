@@ -13,7 +13,7 @@ import Vocabulary
         return plain.with(more)
     }
 
-    @Test func `is told what is left out, and refused what would change the job`() async throws {
+    @Test func `is told of ignored fields, and refused if they affect the job`() async throws {
         let client = try await ForeignClient(.dkron)
         let config: Value = ["command": "id", "su": "nobody", "odd\r\n": "1"]
         let taken = try await client.post(
@@ -212,7 +212,7 @@ import Vocabulary
 }
 
 @Suite struct `A client of Healthchecks` {
-    @Test func `sees its start, under a slug that is no name in Rota`() async throws {
+    @Test func `can report a start under a slug that is not a valid job name`() async throws {
         let client = try await ForeignClient(.ping)
         let answer = try await client.send("GET /_night/start?create=1&odd=1")
         #expect(answer.status == 201 && answer.leftOut == "odd")

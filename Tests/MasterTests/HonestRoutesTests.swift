@@ -14,7 +14,7 @@ struct `The API` {
     private let any = ["If-Match": "*"]
     private let spec: Value = ["spec": ["shell": "echo changed"]]
 
-    @Test func `changes nothing when it is only asked what would come of it`() async throws {
+    @Test func `changes nothing in a dry run`() async throws {
         let cluster = try await MasterCluster()
         for name in ["a", "b"] { try await cluster.make(name) }
         let before = try await cluster.store.pulse()
@@ -38,7 +38,7 @@ struct `The API` {
         try await cluster.end()
     }
 
-    @Test func `has no route that takes what it does not know`() async throws {
+    @Test func `refuses unknown query parameters, except on a few listed routes`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let routes = try await cluster.ask("GET", "/v1").document["routes"]?.array ?? []
@@ -62,7 +62,7 @@ struct `The API` {
         try await cluster.end()
     }
 
-    @Test func `looks at conditions before it does anything`() async throws {
+    @Test func `checks If-Match and If-None-Match before it changes anything`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let before = try await cluster.store.pulse()
@@ -168,7 +168,7 @@ struct `The API` {
         try await cluster.end()
     }
 
-    @Test func `does not take a job for another one of its name`() async throws {
+    @Test func `does not retry a deleted job's run as a new job of the same name`() async throws {
         let cluster = try await MasterCluster()
         let old = try await cluster.make("a")
         #expect(try await cluster.ask("POST", "/v1/jobs/a/runs").status == 201)

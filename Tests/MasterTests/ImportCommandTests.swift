@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `An import into a cluster` {
-    @Test func `takes the jobs beside those that the cluster refuses`() async throws {
+    @Test func `imports the remaining jobs when the cluster refuses some`() async throws {
         let desk = try await Desk(at: MasterCluster())
         await desk.done("tenant set default jobs=3")
         let path = NSTemporaryDirectory() + "rota-" + UUID().uuidString

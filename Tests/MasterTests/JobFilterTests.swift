@@ -9,8 +9,8 @@ import Vocabulary
 @testable import JobIndex
 @testable import Master
 
-@Suite struct `Looking for text` {
-    @Test func `finds what is there, like somebody who compares at every place`() {
+@Suite struct `A substring search` {
+    @Test func `gives the same result as a naive search`() {
         var chance = SeededGenerator(seed: 7)
         for _ in 0..<2_000 {
             func text(_ length: ClosedRange<Int>) -> [UInt8] {
@@ -31,12 +31,12 @@ import Vocabulary
     }
 }
 
-@Suite struct `Which runs are asked for` {
+@Suite struct `A filter for runs` {
     private func question(_ query: [(String, String)]) throws -> RunFilter {
         try RunFilter(RunFilterQuery(query: query), in: "t")
     }
 
-    @Test func `is a stretch of instants, and any number of states`() throws {
+    @Test func `accepts a time range and any number of states`() throws {
         let filter = try question([
             ("from", "2026-01-01T00:00:00Z"), ("to", "2026-01-02T00:00:00Z"), ("state", "failed"),
             ("state", "lost,running"),

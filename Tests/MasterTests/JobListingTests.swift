@@ -69,7 +69,7 @@ struct `The list of jobs` {
         try await cluster.end()
     }
 
-    @Test func `takes back what it has answered, and a crontab twice`() async throws {
+    @Test func `accepts its own responses as input, and a re-imported crontab`() async throws {
         let cluster = try await MasterCluster()
         let job = try await cluster.make("a").with(["spec": ["shell": "false"]])
         #expect(try await cluster.ask("PUT", "/v1/jobs/a", job).status == 200)
@@ -91,7 +91,7 @@ struct `The list of jobs` {
         try await cluster.end()
     }
 
-    @Test func `takes one body under one key`() async throws {
+    @Test func `accepts only one request body per idempotency key`() async throws {
         let cluster = try await MasterCluster()
         for (name, status) in [("A", 422), ("a", 201), ("a", 200), ("b", 422)] {
             #expect(

@@ -57,7 +57,7 @@ extension MasterCluster {
 }
 
 @Suite struct `The limits` {
-    @Test func `stand in the manual as they are`() throws {
+    @Test func `match those in the documentation`() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../docs/reference/limits.md").standardized
         let rows = try String(contentsOf: page, encoding: .utf8).split(separator: "\n")
@@ -70,7 +70,7 @@ extension MasterCluster {
         #expect(rows == stated, "\(rows.difference(from: stated))")
     }
 
-    @Test func `are all told by the index, under the names that they had`() async throws {
+    @Test func `are all listed by GET /v1, and keep their existing names`() async throws {
         let cluster = try await MasterCluster()
         let told = try await cluster.ask("GET", "/v1").document["limits"]
         #expect(told?.object?.count == APISettings().limits.count)
@@ -83,7 +83,7 @@ extension MasterCluster {
     }
 }
 
-@Suite struct `Small input that multiplies` {
+@Suite struct `Small input that expands greatly` {
     @Test func `is refused in a crontab`() async throws {
         let cluster = try await MasterCluster()
         for (variables, size, lines) in [(4, 60_000, 3_000), (1, 20_000, 5_000)] {
@@ -150,7 +150,7 @@ extension MasterCluster {
         return ["name": .string(name), "spec": ["http": task]]
     }
 
-    @Test func `of jobs goes on behind a page that is full of bytes`() async throws {
+    @Test func `of jobs continues after a page that reaches the byte limit`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.apply(["a", "b", "c"].map { job($0, letters(710_000)) })
         #expect(try await cluster.pages("/v1/jobs?limit=1000", "name") == [["a", "b"], ["c"]])
@@ -182,7 +182,7 @@ extension MasterCluster {
         try await cluster.end()
     }
 
-    @Test func `of messages goes on, also through those that a filter leaves out`() async throws {
+    @Test func `of messages is paged by bytes, even if a filter excludes them all`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.addChannel()
         let sent = try await cluster.message(repeats: 175, recipients: 3).document.each("id")

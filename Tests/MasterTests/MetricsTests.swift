@@ -212,7 +212,7 @@ struct `A scrape` {
         try await cluster.end()
     }
 
-    @Test func `of a master says that the store is silent, and counts nothing`() async throws {
+    @Test func `of a master reports an unresponsive store, and omits its counts`() async throws {
         let (cluster, proxy) = try await farYard()
         let token = try await cluster.token(tenant: "*", role: .reader)
         #expect(try await scrape(cluster, token: token)["rota_store_up"] == "1")
@@ -264,7 +264,7 @@ struct `A scrape` {
         try await cluster.end()
     }
 
-    @Test func `leaves one question for each tenant with a store that hangs`() async throws {
+    @Test func `keeps at most one query per tenant open while the store hangs`() async throws {
         let probe = StoreProbe<Int>(timeout: .milliseconds(20))
         let gate = Gate()
         let asked = Mutex(0)

@@ -5,7 +5,7 @@ import Vocabulary
 
 @Suite(.tags(.integration))
 struct `A tenant that is not there` {
-    @Test func `is named beside the usual answer, with a near one`() async throws {
+    @Test func `is named in a response header, along with a similar tenant`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("pay", tenant: "shop")
         _ = try await cluster.ask("PATCH", "/v1/tenants/empty", ["spec": [:]])
@@ -58,7 +58,7 @@ struct `A tenant that is not there` {
         try await cluster.end()
     }
 
-    @Test func `leads a tenant's people to their own only`() async throws {
+    @Test func `causes hints that name only the caller's own tenant`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("pay", tenant: "bank")
         let token = try await cluster.token(tenant: "shop", role: .admin)

@@ -5,8 +5,8 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite struct `An answer about several things` {
-    @Test func `blames no run for a second start while none is under way`() async throws {
+@Suite struct `A response about several items` {
+    @Test func `says that a start waits for a run only if one is in progress`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job set extract overlap=queue")

@@ -8,8 +8,8 @@ import Vocabulary
 
 @testable import Master
 
-@Suite struct `The further verbs` {
-    @Test func `take a job for its newest run, or for the one under way`() async throws {
+@Suite struct `Command-line verbs` {
+    @Test func `resolve a job name to its newest run, or to the one in progress`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make(
                 "gate",
@@ -80,7 +80,7 @@ import Vocabulary
         }
     }
 
-    @Test func `tell of an incident by its job, and who has heard of it`() async throws {
+    @Test func `show an incident's recipients, and find an incident by its job`() async throws {
         try await Desk.furnished { desk in
             let earlier = desk.cluster.master.context.clock.now.advanced(by: .seconds(-7_200))
             let late = try await desk.incident(.late, of: "hello", since: earlier)
@@ -119,7 +119,7 @@ import Vocabulary
         }
     }
 
-    @Test func `tell why of the last start, where a job has no schedule`() async throws {
+    @Test func `explain the last start with why if a job has no schedule`() async throws {
         try await Desk.with { desk in
             await desk.done("job add hello --shell true")
             #expect(await desk.done("why hello -o json").document["verdict"] == "not-due")
@@ -129,7 +129,7 @@ import Vocabulary
         }
     }
 
-    @Test func `tell why and draw a chain on the reader's clocks`() async throws {
+    @Test func `show why and job graph in the user's time zone`() async throws {
         try await Desk.with { desk in
             await desk.done("job add a --schedule '0 21 * * *' --shell true")
             await desk.done("job add b --after a --shell true")

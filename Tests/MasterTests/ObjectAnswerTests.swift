@@ -7,7 +7,7 @@ import Vocabulary
 @testable import Master
 
 /// Pins real answers field by field: null, absent and empty are three different things to clients.
-@Suite(.tags(.integration)) struct `The answers about` {
+@Suite(.tags(.integration)) struct `The API responses for` {
     /// Each of `requests`, as in `POST /v1/jobs {…}`, with its status, headers and answer.
     private func transcript(of requests: String, at cluster: MasterCluster) async throws -> String {
         var text = ""
@@ -44,7 +44,7 @@ import Vocabulary
         try await cluster.end()
     }
 
-    @Test func `jobs are as recorded`() async throws {
+    @Test func `jobs match the golden file`() async throws {
         let requests = """
             POST /v1/jobs?dry_run=1 {"name":"a","spec":{"shell":"true"}}
             POST /v1/jobs {"name":"a","spec":{"shell":"true","schedule":"@yearly"}}
@@ -85,7 +85,7 @@ import Vocabulary
         try await expect(requests, named: "jobs.txt")
     }
 
-    @Test func `a job with runs are as recorded`() async throws {
+    @Test func `a job with runs match the golden file`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
         let job = try await cluster.make("a", ["shell": "true", "schedule": "@yearly"])
@@ -95,7 +95,7 @@ import Vocabulary
         try await cluster.end()
     }
 
-    @Test func `calendars and schedules are as recorded`() async throws {
+    @Test func `calendars and schedules match the golden file`() async throws {
         let event = #"BEGIN:VEVENT\nDTSTART:20200501\nEND:VEVENT"#
         let requests = """
             POST /v1/apply {"items":[{"kind":"calendar","name":"days","spec":{}}]}
@@ -117,7 +117,7 @@ import Vocabulary
         try await expect(requests, named: "calendars.txt")
     }
 
-    @Test func `manifests and their objects are as recorded`() async throws {
+    @Test func `manifests and their objects match the golden file`() async throws {
         let pool = #"{"kind":"pool","name":"db","spec":{"limit":2}}"#
         let channel = #"{"kind":"channel","name":"ops","spec":{"type":"sendmail","to":"ada"}}"#
         let template = #"{"kind":"template","name":"short","spec":{"text":"x"}}"#

@@ -110,7 +110,7 @@ import Vocabulary
         }
     }
 
-    @Test func `set a pool by its limit alone, and answer what the master has`() async throws {
+    @Test func `set a pool with only a limit, and print the stored object`() async throws {
         try await Desk.with { desk in
             await desk.done("pool set db 3")
             await desk.done("pool set db description=kept")

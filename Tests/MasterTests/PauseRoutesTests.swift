@@ -28,7 +28,7 @@ struct `Pauses through a master` {
         try await cluster.end()
     }
 
-    @Test func `move with a manifest, and stay where it says nothing`() async throws {
+    @Test func `can be set by a manifest, and stay if the manifest omits them`() async throws {
         let cluster = try await MasterCluster()
         func manifest(_ pause: Value?) -> Value {
             var item: [String: Value] = ["name": "pay", "spec": ["shell": "true"]]

@@ -6,7 +6,7 @@ import Vocabulary
 /// What these are to catch: starts that nobody sees and nobody can take back.
 @Suite(.tags(.integration), .serialized)
 struct `Starts that wait` {
-    @Test func `are listed with who asked, and taken back one by one or together`() async throws {
+    @Test func `are listed with their cause, and cancelled singly or together`() async throws {
         let cluster = try await MasterCluster()
         for name in ["a", "b"] { try await cluster.make(name) }
         var ids: [Value] = []
@@ -43,7 +43,7 @@ struct `Starts that wait` {
         try await cluster.end()
     }
 
-    @Test func `say what keeps all nodes from them`() async throws {
+    @Test func `say why no node can run them`() async throws {
         try await Desk.furnished { desk in
             func wait(of job: String) async throws -> Value? {
                 let list = try await desk.cluster.ask("GET", "/v1/triggers?job=\(job)").document

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite struct `A job that is an image` {
+@Suite struct `A job that runs a container image` {
     private static let cronJob = """
         kind: CronJob
         metadata: {name: a}

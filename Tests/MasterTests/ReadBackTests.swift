@@ -8,8 +8,8 @@ import Vocabulary
 
 /// What these are to catch: a list that one document makes unreadable for everybody.
 @Suite(.tags(.integration), .serialized)
-struct `What is accepted` {
-    @Test func `can be read back, or is refused with its place`() async throws {
+struct `A submitted object` {
+    @Test func `is refused with a pointer if it could not be read back`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("a")
         let reason = String(repeating: "x", count: 1_100)
@@ -28,7 +28,7 @@ struct `What is accepted` {
             (.token, #"{"name":"a\nb"}"#, "#/name"), (.node, "[]", "#"),
         ]
     )
-    func `is judged by the reader of its kind`(kind: ObjectKind, body: String, place: String) {
+    func `is validated by its kind's decoder`(kind: ObjectKind, body: String, place: String) {
         #expect(StoredBodyCheck.errors(in: Array(body.utf8), of: kind).map(\.pointer) == [place])
     }
 
@@ -45,7 +45,7 @@ struct `What is accepted` {
         try await requireEventually { try await cluster.names().contains(name) }
     }
 
-    @Test func `and cannot be read all the same spoils itself only`() async throws {
+    @Test func `that is unreadable once stored affects no other object`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.make("sound")
         let reason = String(repeating: "x", count: 1_100)
@@ -78,7 +78,7 @@ struct `What is accepted` {
     }
 
     @Test(arguments: ["a/../keep", "a//b", "a/.", "a/", "../a", "", "A"])
-    func `has a name that nobody on the way changes`(name: String) async throws {
+    func `is refused if its name is invalid or looks like a path`(name: String) async throws {
         let cluster = try await MasterCluster()
         let body: Value = ["name": .string(name), "spec": ["shell": "true"]]
         #expect(try await cluster.ask("POST", "/v1/jobs", body).status == 422)

@@ -6,7 +6,7 @@ import Vocabulary
 
 @Suite(.tags(.integration), .serialized)
 struct `A master's reasons` {
-    @Test func `stand beside the sentence of a refusal`() async throws {
+    @Test func `appear as a code and values next to an error's message`() async throws {
         let cluster = try await MasterCluster()
         _ = try await cluster.make("report")
         let refusal = try await cluster.ask("GET", "/v1/jobs/reprot").document
@@ -34,7 +34,7 @@ struct `A master's reasons` {
         try await cluster.end()
     }
 
-    @Test func `tell a job's status and its verdict`() async throws {
+    @Test func `appear as codes in a job's status and its verdict`() async throws {
         let cluster = try await MasterCluster()
         let job = try await cluster.make("beat", ["ping": ["period": "1h"]])
         #expect(job["status"]?["words_coded"]?["values"] == ["period": "1h"])
@@ -49,7 +49,7 @@ struct `A master's reasons` {
         try await cluster.end()
     }
 
-    @Test func `tell what needs somebody`() async throws {
+    @Test func `appear as codes in the list of problems`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
         let job = try await cluster.make("nightly")

@@ -74,7 +74,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `leaves no run beside a job that it has not reached`() async throws {
+    @Test func `shows a job that the retry did not reach as not run`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             try await desk.cluster.put("report", ["after": ["load": "failed"], "shell": "true"])
@@ -190,7 +190,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `call a job that is younger than its instant not edited`() async throws {
+    @Test func `do not call a job edited that was created after the scheduled time`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done(line)
@@ -214,7 +214,7 @@ extension MasterCluster {
 }
 
 @Suite struct `The commands for pauses` {
-    @Test func `name what a pause has cut, and go on with it when asked`() async throws {
+    @Test func `report an interrupted chain, and resume it with --continue`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job pause load")
@@ -231,7 +231,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `fail a wait for a chain that one has cut`() async throws {
+    @Test func `make --wait fail for a chain that a pause has interrupted`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job pause report")
@@ -246,7 +246,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `say of a start that waits in one that it does`() async throws {
+    @Test func `say that a pending start is waiting for the pause to end`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job run extract")
@@ -258,7 +258,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `plan one in mid-chain, and say what it will take out`() async throws {
+    @Test func `plan a pause within a chain, and name the affected followers`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             let next = await desk.done("job next extract -n 2 -o json").output
@@ -270,7 +270,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `go on with the cut instants of a backfill one after the other`() async throws {
+    @Test func `continue the interrupted times of a backfill one at a time`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job pause report")
@@ -297,7 +297,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `plan one, which the next starts leave out, and take it back`() async throws {
+    @Test func `plan a pause that job next omits, and cancel it`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             func next() async -> [String] {
@@ -321,7 +321,7 @@ extension MasterCluster {
         }
     }
 
-    @Test func `plan one, whose starts the load of the coming days lacks`() async throws {
+    @Test func `plan a pause whose starts are omitted from the load forecast`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job set extract schedule=@hourly")
@@ -346,7 +346,7 @@ extension MasterCluster {
 }
 
 @Suite struct `Lists and pages` {
-    @Test func `show parts as one instant, and lead to the one that failed`() async throws {
+    @Test func `show the shards of a time as one row, and link to the failed one`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             try await desk.cluster.put("thumbs", ["shell": "true", "shards": 4])

@@ -124,7 +124,7 @@ extension ChainDesk {
 
 @Suite struct `A repair after a backfill` {
     @Test(arguments: YardStore.all)
-    func `takes the failure of the latest instant, and names it`(_ store: YardStore) async throws {
+    func `retries the latest failed time, and names it`(_ store: YardStore) async throws {
         try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             await desk.done("job add sync --schedule '0 6 * * *' --shell true")
@@ -164,7 +164,7 @@ extension ChainDesk {
     }
 
     @Test(arguments: YardStore.all)
-    func `is advised from the first job where a cut instant is overtaken`(
+    func `suggests rerunning from the first job if a later time has passed the interrupted one`(
         _ store: YardStore
     ) async throws {
         try await ChainDesk.with(store) { chain in

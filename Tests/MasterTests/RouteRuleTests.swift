@@ -10,7 +10,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: answers that look like one to a question that nobody has understood.
-@Suite struct `A route that is asked what it does not know` {
+@Suite struct `A route that validates its input` {
     private let reader = Principal(name: "li", tenant: "acme", role: .admin)
 
     private func ask(
@@ -53,14 +53,14 @@ import Vocabulary
         return (answer.status, String(decoding: bytes, as: UTF8.self))
     }
 
-    @Test func `says so, with the word that was meant`() async {
+    @Test func `refuses an unknown parameter, and suggests the right one`() async {
         let answer = await ask("GET", [("status", "failed")])
         #expect(answer.status == 400)
         #expect(answer.text.contains("There is no parameter status here: did you mean state?"))
         #expect(await ask("GET", [("tenant", "acme"), ("limit", "3")]).status == 200)
     }
 
-    @Test func `adds up what is a filter, and refuses other words that are said twice`() async {
+    @Test func `combines repeated filters, and refuses other repeated parameters`() async {
         let states = [(name: "state", value: "failed,lost"), (name: "state", value: "killed")]
         #expect(await ask("GET", states).text == #"["failed", "lost", "killed"] false"#)
         #expect(await ask("GET", [("limit", "1"), ("limit", "2")]).status == 400)
@@ -80,7 +80,7 @@ import Vocabulary
         if status == 200 { #expect(trial.text == meaning && watch.text == "[] \(meaning)") }
     }
 
-    @Test func `does nothing where a trial is asked for that it cannot give`() async {
+    @Test func `refuses dry_run if it does not support it, and does nothing`() async {
         let answer = await ask("PUT", [("dry_run", "1")])
         #expect(answer.status == 400 && answer.text.contains("so nothing was done"))
     }
@@ -104,7 +104,7 @@ import Vocabulary
             ("multipart/form-data; boundary=x", 415), ("application/yaml", 200),
         ] as [(String?, Int)]
     )
-    func `takes JSON, YAML, and what clients call them when they were told nothing`(
+    func `accepts JSON, YAML and the default content types of common clients`(
         type: String?,
         status: Int
     ) async {
@@ -146,7 +146,7 @@ import Vocabulary
             ("1", true), ("*", true), ("\"9\"", false), ("\"8\", \"9\"", false),
         ]
     )
-    func `name one version, several, or any`(text: String, isMet: Bool) throws {
+    func `match one version, several, or any with If-Match`(text: String, isMet: Bool) throws {
         let conditions = try conditions([("if-match", text)])
         let expecting = try conditions.expectation(of: key, on: record(1))
         #expect((expecting == .version(Version(1))) == isMet)
@@ -158,7 +158,7 @@ import Vocabulary
         }
     }
 
-    @Test func `say nothing of what is not there, but that it is to be there`() throws {
+    @Test func `fail If-Match * and pass If-None-Match * for a missing object`() throws {
         let any = try conditions([("if-match", "*")])
         let problem = #expect(throws: Problem.self) { try any.expectation(of: key, on: nil) }
         #expect(problem?.kind == .changed)
@@ -168,7 +168,7 @@ import Vocabulary
         #expect(try conditions([]).isUnconditional && !any.isUnconditional && !none.isUnconditional)
     }
 
-    @Test func `tell what a reader has already`() throws {
+    @Test func `detect from If-None-Match that the client has the current version`() throws {
         #expect(try conditions([("if-none-match", "\"1\"")]).isKnown(record(1)))
         #expect(try !conditions([("if-none-match", "\"1\"")]).isKnown(record(2)))
         #expect(try !conditions([("if-none-match", "\"abc\"")]).isKnown(record(2)))

@@ -35,7 +35,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test(arguments: YardStore.all)
-    func `are searched some at a time, and logs that are away are counted`(
+    func `are searched in batches, and unreadable logs are counted`(
         _ store: YardStore
     ) async throws {
         try await Desk.with(store) { desk in
@@ -58,10 +58,9 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 }
 
-@Suite(.tags(.integration)) struct `A run's difference` {
+@Suite(.tags(.integration)) struct `The diff of a run` {
     @Test(arguments: YardStore.all)
-    func `is to the last good one before it, also of a deleted job`(_ store: YardStore) async throws
-    {
+    func `uses the previous success, even for a deleted job`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
             let good = try await desk.runs(2, of: "a", ending: .succeeded)
@@ -85,7 +84,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test func `is to a success that thousands of failures have followed`() async throws {
+    @Test func `finds the last success behind thousands of failures`() async throws {
         try await Desk.with { desk in
             try await desk.save("job", "a", plain)
             let good = try await desk.runs(1, of: "a", ending: .succeeded)[0]
@@ -126,7 +125,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test(arguments: YardStore.all)
-    func `is to the same part`(_ store: YardStore) async throws {
+    func `compares a shard with the same shard`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             try await desk.save("job", "a", ["shell": "true", "shards": 3])
             let node = try await TestRuns(desk.cluster)
@@ -146,7 +145,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test(arguments: YardStore.all)
-    func `is to a part of the last good instant when their number has changed`(
+    func `uses a shard of the last success if the number of shards has changed`(
         _ store: YardStore
     ) async throws {
         try await Desk.with(store) { desk in
@@ -166,7 +165,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test(arguments: YardStore.all)
-    func `is that of no mark, which counts as no run either`(_ store: YardStore) async throws {
+    func `is refused for a manual mark, which stats ignore too`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
             try await desk.runs(1, of: "a", ending: .succeeded)
@@ -178,7 +177,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test(arguments: YardStore.all)
-    func `is to no other job or tenant, and shows no ping's address`(
+    func `is refused across jobs or tenants, and does not show a ping's uuid`(
         _ store: YardStore
     ) async throws {
         try await Desk.with(store) { desk in

@@ -48,7 +48,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(trend([(23, 10_000), (7, 20_000)], editedOn: [18]) == "100 since a week")
     }
 
-    @Test func `have no trend from few runs, a small change, an outlier, or what is over`() {
+    @Test func `show no trend for few runs, a small change, an outlier or a reverted change`() {
         #expect(trend([]) == "none")
         #expect(trend([(15, 10_000), (4, 20_000)], editedOn: [15]) == "none")
         #expect(trend([(15, 10_000), (15, 11_000)], editedOn: [15]) == "none")
@@ -116,7 +116,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(RunDifference.duration(from: old, to: new) == nil)
     }
 
-    @Test func `differ in the values that one lacks or has otherwise`() {
+    @Test func `differ in values that are missing from one or have changed`() {
         var old = RunView(run(.succeeded, on: 0))
         old.parameters = ["day": "mon", "same": "1"]
         var new = old
@@ -136,8 +136,8 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
     }
 }
 
-@Suite struct `A search's tally` {
-    @Test func `leaves the runs behind a full page to the next`() {
+@Suite struct `A log search` {
+    @Test func `leaves the runs after a full page for the next page`() {
         var tally = SearchTally(limit: 2)
         for (number, count) in [1, nil, 0, 4, nil, 1].enumerated() {
             tally.add(
@@ -149,7 +149,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(tally.searched == 4 && tally.unread == 1 && tally.last?.id.text == "R3")
     }
 
-    @Test func `is full of long lines before it is of runs`() {
+    @Test func `fills a page by bytes before it reaches the run limit`() {
         var tally = SearchTally(limit: 50)
         var lines = LogHitsView { $0.count = 1 }
         lines.hits = [

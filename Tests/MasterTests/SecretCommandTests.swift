@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite struct `The command secret` {
+@Suite struct `The rota secret command` {
     private func rota(_ line: String, given input: [UInt8], _ desk: Desk) async -> Desk.Outcome {
         desk.state.withLock { $0.input = input }
         return await desk.rota(line)
@@ -71,7 +71,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["!hunter2", "*hunter2", "&hunter2 x", "@hunter2", "%hunter2"])
-    func `quotes no value that is no YAML`(value: String) async throws {
+    func `does not echo a secret value in a YAML syntax error`(value: String) async throws {
         try await Desk.with { desk in
             for field in ["value", "secret", "description"] {
                 let text = Array("name: a\nspec:\n  \(field): \(value)\n".utf8)
@@ -88,7 +88,7 @@ import Vocabulary
         #"{"spec": {"value" : hunter2}"#, "spec:\n  value:\n\n    # new\n    !hunter2\n",
         "name: a\nspec: {description: @ops, value: hunter2}\n", "spec:\n  'value': @hunter2\n",
     ])
-    func `quotes no value that stands apart from its name`(text: String) async throws {
+    func `does not echo a secret value in unusually formatted YAML`(text: String) async throws {
         try await Desk.with { desk in
             let outcome = await rota("apply --check -f -", given: Array(text.utf8), desk)
             let said = outcome.output + outcome.errors

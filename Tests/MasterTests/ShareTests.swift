@@ -31,7 +31,7 @@ private struct SmallMaster {
 }
 
 @Suite(.tags(.integration))
-struct `The shares of a master` {
+struct `A master's per-caller limits` {
     private static let uuids = [
         "shop": "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278",
         "bank": "0c1d2e3f-1111-4222-8333-444455556666",
@@ -85,8 +85,7 @@ struct `The shares of a master` {
         try await master.cluster.end()
     }
 
-    @Test func `leave health, the console's files and tokens to a crowd's neighbours`() async throws
-    {
+    @Test func `still serve probes, console files and tokens in an anonymous flood`() async throws {
         var master = try await SmallMaster()
         let key = try await master.cluster.token(tenant: "bank", role: .reader)
         for address in 0..<20 { master.useUpShare(of: .anonymous(address: "\(address)")) }

@@ -79,7 +79,7 @@ struct `Single sign-on` {
         try await cluster.end()
     }
 
-    @Test func `leaves an address to whom it is verified for`() async throws {
+    @Test func `assigns an email address only to the user it is verified for`() async throws {
         let cluster = try await provider.cluster()
         try await storeAdmin("ada@example.org", in: cluster)
         let claims: [String: Value] = ["email": "ada@example.org", "groups": ["ops"]]
@@ -135,7 +135,7 @@ struct `Single sign-on` {
         try await cluster.end()
     }
 
-    @Test func `tells the groups that came, also of somebody new`() async throws {
+    @Test func `reports the received groups when it refuses a new user`() async throws {
         let cluster = try await provider.cluster()
         let claims: [String: Value] = ["preferred_username": "ada", "groups": ["/ops", "<b>x"]]
         let page = try await provider.signIn(Browser(cluster), claims)

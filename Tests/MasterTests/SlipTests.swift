@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a slip of the hand that passes in silence, or is half carried out.
-@Suite struct `A slip` {
+@Suite struct `A user's mistake` {
     @Test(arguments: ["pause", "resume", "cancel"])
     func `in one of several names changes no job`(verb: String) async throws {
         try await Desk.with { desk in
@@ -45,7 +45,7 @@ import Vocabulary
         }
     }
 
-    @Test func `of a time into the past is told`() async throws {
+    @Test func `of giving a time in the past is reported`() async throws {
         try await Desk.furnished { desk in
             for line in ["job pause hello", "silence add hello", "incident ack hello"] {
                 let outcome = await desk.rota("\(line) --until yesterday")
@@ -61,7 +61,7 @@ import Vocabulary
         }
     }
 
-    @Test func `in the machine's zone is told where a time depends on it`() async throws {
+    @Test func `in the machine's time zone is reported if a time depends on it`() async throws {
         try await Desk.with { first in
             let desk = try await Desk(at: first.cluster, zone: "JST-9")
             for time in ["06:00", "yesterday", "2026-01-02", "'2026-01-02 03:00'"] {
@@ -77,8 +77,7 @@ import Vocabulary
         }
     }
 
-    @Test func `between the job's zone and the machine's is told for a single start`() async throws
-    {
+    @Test func `of mixing up the job's and the machine's zone is noted for --at`() async throws {
         try await Desk.with { first in
             let desk = try await Desk(at: first.cluster, zone: "Asia/Tokyo")
             let times = [
@@ -94,7 +93,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["wekdays at 9:30", "weekdays at 9:30 or 17:00", "weekdays at 9.30"])
-    func `in a sentence is not told as one in cron`(sentence: String) async throws {
+    func `in a schedule in words is not reported as a cron error`(sentence: String) async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("a")
             for line in [
@@ -108,7 +107,7 @@ import Vocabulary
         }
     }
 
-    @Test func `in a schedule or its zone has a code`() async throws {
+    @Test func `in a schedule or its zone is reported with structured values`() async throws {
         try await Desk.with { desk in
             func fault(_ options: String) async -> Value? {
                 await desk.rota("job add a \(options) --shell true -o json").failure["errors"]?
@@ -121,7 +120,7 @@ import Vocabulary
         }
     }
 
-    @Test func `that rota finds itself is a document for programs too`() async throws {
+    @Test func `that the client detects is also printed as JSON with -o json`() async throws {
         try await Desk.with { desk in
             await desk.done("pool add a limit=1")
             let taken = await desk.rota("pool add a limit=1 -o json")
@@ -131,7 +130,7 @@ import Vocabulary
         }
     }
 
-    @Test func `in another tenant is fixed there, and names are completed there`() async throws {
+    @Test func `in another tenant gets a hint and completions for that tenant`() async throws {
         try await Desk.with { desk in
             await desk.done("pool add here limit=1")
             await desk.done("pool add there limit=1 --tenant shop")
@@ -145,7 +144,7 @@ import Vocabulary
         }
     }
 
-    @Test func `of asking an old master for something new is told as that`() {
+    @Test func `of using a new feature on an old master gets a hint to update`() {
         func advice(_ body: String) -> String {
             Failure(response: ClientResponse(status: 404, headers: [], body: Array(body.utf8))).next
                 ?? ""
@@ -164,7 +163,7 @@ import Vocabulary
             "channel add a type=slack url=https://chat.example/2"
         ),
     ])
-    func `of two who make one object loses nobody's`(mine: String, theirs: String) async throws {
+    func `of concurrent creation overwrites nothing`(mine: String, theirs: String) async throws {
         try await Desk.with { desk in
             let other = try await Desk(at: desk.cluster)
             desk.state.withLock { $0.interruption = { await other.done(theirs) } }

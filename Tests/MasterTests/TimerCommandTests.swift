@@ -96,7 +96,7 @@ import Vocabulary
         try await cluster.end()
     }
 
-    @Test func `take the earliest time for one that a backup can hold`() async throws {
+    @Test func `clamp a due time before 1970 to the start of 1970`() async throws {
         try await TimerDesk.with { timers async throws in
             let answer = try await timers.cluster.ask(
                 "PUT",
@@ -150,7 +150,7 @@ import Vocabulary
         ("operator", [201, 201, 403, 403], [200, 403]),
         ("reader", [403, 403, 403, 403], [200, 403]),
     ])
-    func `hold an app's token to the app's jobs`(
+    func `restrict an app's token to the app's jobs`(
         role: String,
         sets: [Int],
         lists: [Int]
@@ -200,8 +200,7 @@ import Vocabulary
 }
 
 @Suite struct `The commands for timers` {
-    @Test func `list failed ones as one trouble, until they are retried or cancelled`() async throws
-    {
+    @Test func `list failed timers as one problem, until they are retried`() async throws {
         try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 0s") }
@@ -246,7 +245,7 @@ import Vocabulary
     @Test(arguments: [
         "set order .. --in 0s", "show order .", "cancel order a ..", "retry order ..",
     ])
-    func `send no key that would lead to the job itself`(line: String) async throws {
+    func `refuse a key that consists only of dots`(line: String) async throws {
         try await TimerDesk.with { timers async throws in
             #expect(await timers.desk.rota("timer " + line).errors.contains("cannot be only dots"))
             #expect(try await timers.cluster.ask("GET", TimerDesk.path).document["items"] == [])
@@ -309,7 +308,7 @@ import Vocabulary
         }
     }
 
-    @Test func `call no job new whose timers have run`() async throws {
+    @Test func `do not show a job as new once its timers have run`() async throws {
         try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")
             try await timers.run(as: .succeeded)

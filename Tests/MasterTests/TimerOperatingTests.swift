@@ -10,7 +10,7 @@ import Vocabulary
 @testable import Master
 @testable import Operations
 
-@Suite struct `Timers among the rest` {
+@Suite struct `Timers in daily operation` {
     @Test func `are counted when somebody asks why their job has not run`() async throws {
         try await TimerDesk.with { timers async throws in
             let desk = timers.desk
@@ -63,7 +63,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are a trouble of the job with the most when their quota is full`() async throws {
+    @Test func `report a full quota as a problem of the job with the most timers`() async throws {
         try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             try await timers.cluster.put("other", ["shell": "true", "timers": [:]])
@@ -100,7 +100,7 @@ import Vocabulary
             (["parameters": [:]], nil), (["shell": "date"], nil),
         ] as [(Value, String?)]
     )
-    func `keep an edit away that would fail them`(edit: Value, fault: String?) async throws {
+    func `block an edit that would make them fail`(edit: Value, fault: String?) async throws {
         try await TimerDesk.with { timers async throws in
             let spec: Value = [
                 "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
@@ -130,7 +130,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are no trouble once they have expired and their job takes none`() async throws {
+    @Test func `are not listed as expired once their job no longer accepts timers`() async throws {
         try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")
             try await timers.run(as: nil, within: .seconds(-1))

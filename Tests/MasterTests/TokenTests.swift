@@ -34,7 +34,7 @@ struct `Tokens` {
         return try await TokenCommands.run(invocation)
     }
 
-    @Test func `open nothing any more once they are taken back`() async throws {
+    @Test func `are rejected once they are revoked`() async throws {
         let cluster = try await MasterCluster()
         let (mine, other) = (
             try await cluster.token(tenant: "acme", role: .editor),
@@ -55,7 +55,7 @@ struct `Tokens` {
         try await cluster.end()
     }
 
-    @Test func `are named by enough of their digits, and by no more than one`() throws {
+    @Test func `are found by an id prefix that is long enough and unambiguous`() throws {
         let tokens = [record("5f0c0f1e9a3b7d42"), record("5f0c0f99"), record("aaaaaaaa")]
         #expect(try TokenCommands.find("5F0C0F1", among: tokens).key == tokens[0].key)
         for id in ["", "aaaaa", "5f0c0f", "bbbbbbbb"] {
@@ -63,7 +63,7 @@ struct `Tokens` {
         }
     }
 
-    @Test func `are listed with what they may do, and nothing that moves a cursor`() {
+    @Test func `are listed with their role, and without terminal control characters`() {
         let lines = TokenCommands.lines(of: [record("5f0c0f1e9a3b7d42", name: "l\u{1B}i")])
         #expect(
             lines == [

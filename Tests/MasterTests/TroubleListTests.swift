@@ -15,7 +15,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: two answers to the question of what is wrong.
-@Suite struct `The one list` {
+@Suite struct `The unified list of problems` {
     private func store(_ incident: Incident, _ desk: Desk) async throws {
         let key = MessageKeys.incidents + incident.id
         try await Ledger(desk.cluster.store).post([.put(key, JSON.bytes(incident.value))])
@@ -26,7 +26,7 @@ import Vocabulary
             .map { $0.text("kind") + " " + $0.text("subject") }.sorted()
     }
 
-    @Test func `has a failure without any policy or notifier, and says who has it`() async throws {
+    @Test func `shows a failure without policy or notifier, and who acknowledged`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("etl")
             try await desk.runs(1, of: "etl", ending: .failed)
@@ -39,7 +39,7 @@ import Vocabulary
         }
     }
 
-    @Test func `names the tenants where it is of all`() async throws {
+    @Test func `has a tenant column only when it covers all tenants`() async throws {
         try await Desk.with { desk in
             await desk.done("job add pay --shell true --tenant shop")
             try await store(
@@ -66,8 +66,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is ahead of a notifier that has not heard of a success or a deletion`() async throws
-    {
+    @Test func `omits a recovered or deleted job before the notifier has noticed`() async throws {
         try await Desk.with { desk in
             for name in ["mended", "deleted", "still"] {
                 try await desk.cluster.make(name)
@@ -80,7 +79,7 @@ import Vocabulary
         }
     }
 
-    @Test func `names a job once, by the trouble that says most`() async throws {
+    @Test func `shows a job once, under its most important problem`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("etl")
             for kind in [Incident.Kind.late, .failed, .tooLong] {
@@ -107,7 +106,7 @@ import Vocabulary
         }
     }
 
-    @Test func `says which trouble explains another`() async throws {
+    @Test func `links a problem to the incident that caused it`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("etl")
             let now = desk.cluster.master.context.clock.now
@@ -149,8 +148,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has a dead node for every tenant, also once gossip has forgotten it`() async throws
-    {
+    @Test func `shows a dead node to every tenant, even after gossip forgets it`() async throws {
         try await Desk.with { desk in
             await desk.done("job add pay --shell true --tenant shop")
             let reason = Reasons.incidents.memberFailed().text
@@ -164,7 +162,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has that no node is alive, once the only one could have started again`()
+    @Test func `reports that no node is alive, after a grace period for a restart`()
         async throws
     {
         try await Desk.with { desk in
@@ -193,7 +191,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has that no runner answers, which no notifier could tell`() async throws {
+    @Test func `reports that no runner responds, without needing a notifier`() async throws {
         try await Desk.with { desk in
             let node = try await desk.cluster.open("n1")
             await node.join()
@@ -206,7 +204,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has the store, once it renews no node's session`() async throws {
+    @Test func `reports a store problem once every node has lost its session`() async throws {
         try await Desk.with { desk in
             let nodes = [try await desk.cluster.open("n1"), try await desk.cluster.open("n2")]
             for node in nodes { await node.join() }
@@ -218,7 +216,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has that every node is drained`() async throws {
+    @Test func `reports that every node is drained`() async throws {
         try await Desk.with { desk in
             let node = try await desk.cluster.open("n1")
             await node.join()
@@ -240,7 +238,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is told whole by the first channel's policy, which an older one is offered`()
+    @Test func `is covered by the default policy, and a narrower policy gets a suggested update`()
         async throws
     {
         try await Desk.with { desk in
@@ -263,7 +261,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has a channel that refuses, of which the doctor and its own list tell too`()
+    @Test func `shows a failing channel, as do doctor and channel list`()
         async throws
     {
         try await Desk.with { desk in
@@ -280,7 +278,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is not cleared of a dead ping by a start`() async throws {
+    @Test func `cannot be cleared by starting a ping job manually`() async throws {
         try await Desk.with { desk in
             try await desk.cluster.make("nas", ["ping": ["period": "1h"]])
             let outcome = await desk.rota("job run nas")
@@ -290,7 +288,7 @@ import Vocabulary
         }
     }
 
-    @Test func `hears through the inbox of an alert that nobody has answered`() async throws {
+    @Test func `learns of an unanswered alert through the notifier's inbox`() async throws {
         try await Desk.with { desk in
             let log = desk.cluster.master.context.operations.messageLog
             var alert = Message(

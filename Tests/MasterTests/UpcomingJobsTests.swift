@@ -9,7 +9,7 @@ import Vocabulary
 @testable import JobIndex
 @testable import Master
 
-@Suite(.tags(.integration)) struct `The index of what comes next` {
+@Suite(.tags(.integration)) struct `The index of upcoming jobs` {
     @Test func `keeps a job that it could not read, and says that it is not complete`() async throws
     {
         let cluster = try await MasterCluster()

@@ -34,7 +34,7 @@ import Vocabulary
         #expect(names(table, 1) == ["new"])
     }
 
-    @Test func `are known by whom they admit and by their time zone`() {
+    @Test func `are indexed by their node requirements and time zone`() {
         func terms(_ room: String, zone: String = "UTC") -> JobRequirements {
             var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: "@daily")
             spec.selector.tags = room.isEmpty ? [:] : ["room": room]
@@ -61,14 +61,14 @@ import Vocabulary
         #expect(table.names { _ in true } == ["a", "c"])
     }
 
-    @Test func `need more of a node if their task can say that it had nothing to do`() {
+    @Test func `have extra node requirements if their task has skip exit codes`() {
         var skipping = ShellTask(command: "")
         skipping.skipCodes = [99]
         let plain = JobRequirements(of: JobSpec(task: .shell(ShellTask(command: ""))))
         #expect(JobRequirements(of: JobSpec(task: .shell(skipping))) != plain)
     }
 
-    @Test func `are not told of once their time has passed or is in doubt`() {
+    @Test func `are omitted once their time has passed or was invalidated`() {
         var table = UpcomingTable()
         table.put("a", due: at(10), hasCalendar: false)
         table.put("b", due: at(20), hasCalendar: true)
@@ -79,7 +79,7 @@ import Vocabulary
         #expect(order.next() == nil)
     }
 
-    @Test func `pass, and are to be worked out again`() {
+    @Test func `need recomputing once their time has passed or their calendar changes`() {
         var table = UpcomingTable()
         table.put("a", due: at(10), hasCalendar: false)
         table.put("b", due: at(20), hasCalendar: true)

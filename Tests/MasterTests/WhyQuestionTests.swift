@@ -160,7 +160,7 @@ import Vocabulary
         #expect(question.at == asked && question.dueStatus == .due)
     }
 
-    @Test func `without one is about the newest instant, or the first to come`() throws {
+    @Test func `defaults to the latest scheduled time, or else the first upcoming one`() throws {
         #expect(try question(nil).at == at("2026-01-01T08:00:00Z"))
         #expect(try question(nil, now: "2026-01-01T00:00:30Z").at == at("2026-01-01T01:00:00Z"))
     }
@@ -173,7 +173,7 @@ import Vocabulary
         #expect(try question("2026-01-01T06:00:00Z").dueStatus == .due)
     }
 
-    @Test func `goes by the schedule that was in force then`() throws {
+    @Test func `uses the schedule that was in force at that time`() throws {
         let old = try question("2026-01-01T05:30:00Z")
         #expect(old.dueStatus == .notDue)
         #expect(try old.at == at("2026-01-01T05:30:00Z"))
@@ -187,7 +187,7 @@ import Vocabulary
         #expect(try clock.until == at("2026-01-01T06:30:00Z"))
     }
 
-    @Test func `knows instants to come, paused or not`() throws {
+    @Test func `finds future scheduled times, even during a pause`() throws {
         let future = try question("2026-01-01T10:30:00Z")
         #expect(future.dueStatus == .due)
         #expect(try timeline().span(at: future.at)?.period.isPaused == true)
@@ -196,12 +196,12 @@ import Vocabulary
         )
     }
 
-    @Test func `before the job goes by its present schedule`() throws {
+    @Test func `before the job was created uses its current schedule`() throws {
         #expect(try question("2025-12-31T23:30:00Z").dueStatus == .due)
         #expect(try question("2025-12-31T23:31:00Z").dueStatus == .notDue)
     }
 
-    @Test func `finds what nobody's schedule names`() throws {
+    @Test func `finds a manual start that is not on the schedule`() throws {
         let byHand = try at("2026-01-01T07:11:03.001Z")
         let asked = try at("2026-01-01T07:11:03Z")
         let now = try at("2026-01-01T08:10:00Z")
@@ -210,7 +210,7 @@ import Vocabulary
         #expect(question.dueStatus == .notDue)
     }
 
-    @Test func `a stretch of the past has each instant once, in order`() throws {
+    @Test func `lists each scheduled time of a range once, in order`() throws {
         let found = try timeline().scheduledTimes(
             from: at("2025-12-31T23:00:00Z"),
             through: at("2026-01-01T10:00:00Z"),
@@ -234,7 +234,7 @@ import Vocabulary
     }
 }
 
-@Suite struct `A wish for a backfill` {
+@Suite struct `A backfill request` {
     private let now = Instant(unixSeconds: 1_800_000_000)
 
     private func refusal(_ document: Value) -> String? {
@@ -270,7 +270,7 @@ import Vocabulary
             ),
         ] as [(Value, String)]
     )
-    func `that makes no sense is refused with a sentence`(_ document: Value, _ sentence: String) {
+    func `that is invalid is refused with a clear message`(_ document: Value, _ sentence: String) {
         #expect(refusal(document) == sentence)
     }
 }

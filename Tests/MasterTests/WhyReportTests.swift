@@ -117,7 +117,7 @@ import Vocabulary
         #expect(text.contains("due again at 2026-01-01T00:11:00Z") && !text.contains("deadline"))
     }
 
-    @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
+    @Test func `says that a retry waits for its turn once its delay is over`() {
         let retry = pendingStart(.retry(of: RunID("01R1")), attempt: 2)
         #expect(retry.formerWait(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
         #expect(retry.formerWait(at: at(21)).text == "for its turn to start attempt 2")
@@ -430,7 +430,7 @@ import Vocabulary
         #expect(report.remedies.first?.command == "rota pool list")
     }
 
-    @Test func `on time is less than it takes the second to try`() {
+    @Test func `counts a start as on time up to 200 ms, and as late after that`() {
         let punctual = facts { $0.runs = [run(.succeeded, after: 200)] }
         #expect(WhyReport(punctual).verdict == .ran)
         let late = facts { $0.runs = [run(.succeeded, after: 201)] }

@@ -5,7 +5,7 @@ import Vocabulary
 
 @Suite(.tags(.integration)) struct `The commands for windows` {
     @Test(arguments: YardStore.all)
-    func `plan one for many jobs and a chain, and take it back`(_ store: YardStore) async throws {
+    func `plan a window for many jobs, and cancel it`(_ store: YardStore) async throws {
         try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             let jobs: [Value] = (0..<200).map {

@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test(arguments: ["xcron/621137109988761760", "xcron/once-daily", "other/once-17440001"])
-    func `is not seen in the name of another job`(name: String) {
+    func `is not parsed from the name of an unrelated job`(name: String) {
         #expect(XcronID.end(ofJob: name) == nil)
     }
 }

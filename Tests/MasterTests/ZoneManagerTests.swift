@@ -36,7 +36,7 @@ import Vocabulary
         #expect(!look("2025c", 12_600) && zones.release == "2025b")
     }
 
-    @Test func `has every job worked out again`() {
+    @Test func `causes every job's next time to be recomputed`() {
         var table = UpcomingTable()
         let now = Instant(unixSeconds: 100)
         table.put("a", due: Instant(unixSeconds: 200), hasCalendar: false)

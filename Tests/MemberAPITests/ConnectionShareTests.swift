@@ -90,7 +90,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
     Principal(name: name, tenant: tenant, role: .reader)
 }
 
-@Suite struct `The shares of connections` {
+@Suite struct `Per-caller connection limits` {
     private let site = Site()
     private let member = Principal(name: "member", tenant: "*", role: .admin, isMember: true)
 
@@ -158,7 +158,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         #expect(await follow("B", of: "bank") == 1)
     }
 
-    @Test func `are told for which tenant a member waits`() async throws {
+    @Test func `attribute a member's log wait to the tenant that it is for`() async throws {
         let server = try HTTPServer(settings: HTTPServerSettings()) { [site] request in
             if request.parameter("wait") != nil { site.waits.withLock { $0.append(request) } }
             return .text("")

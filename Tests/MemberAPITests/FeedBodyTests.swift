@@ -43,7 +43,7 @@ import Vocabulary
         try expectGolden(transcript, named: "feed.txt")
     }
 
-    @Test func `silence is filled with signs of life and now and then a bookmark`() async throws {
+    @Test func `an idle feed sends keep-alives and periodic bookmarks`() async throws {
         for (pause, expected) in [
             (Duration.seconds(3_600), ":\n\n:\n\n"),
             (
@@ -120,7 +120,7 @@ import Vocabulary
         return String(decoding: JSON.bytes(value), as: UTF8.self)
     }
 
-    @Test func `what is copied reads as what is read and written`() throws {
+    @Test func `copying a record's JSON gives the same as parsing and writing it`() throws {
         let bodies = [
             #"{"spec":{"shell":"true"}}"#, #"{"pause":{"until":"x"},"spec":{"a":[1,-2.5e3,null]}}"#,
             #"{"sealed":"c2VhbA","set":"shop","spec":{}}"#,

@@ -18,7 +18,7 @@ import Vocabulary
         return try FeedResponse.position(call)?.list.description
     }
 
-    @Test func `goes on behind what its reader has seen, whatever the address says`() throws {
+    @Test func `resumes after the last event seen, which overrides the since parameter`() throws {
         #expect(try revision(since: nil, seen: nil) == nil)
         #expect(try revision(since: "1.7", seen: nil) == "1.7")
         #expect(try revision(since: nil, seen: "1.9") == "1.9")

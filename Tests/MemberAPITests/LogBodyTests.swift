@@ -39,7 +39,7 @@ import Vocabulary
         try await sink.close(run)
     }
 
-    @Test func `stretches are the printed bytes behind a line that counts them`() async throws {
+    @Test func `each segment is a header line with its length, then the raw bytes`() async throws {
         let lines: [(LogStream, [UInt8])] = [
             (.out, [0x61]), (.out, [0x62]), (.note, [0x63]), (.err, [0x64]),
         ]
@@ -115,7 +115,7 @@ import Vocabulary
     }
 
     @Test(arguments: [LogFormat.plain, .lines, .events])
-    func `a log that cannot be read on is cut and has no end`(_ format: LogFormat) async throws {
+    func `a read error aborts the body instead of ending it`(_ format: LogFormat) async throws {
         try await print((0..<10_000).map { .out("number \($0)") })
         let reader = FailingReader(sink, after: 2)
         let body = LogBody(

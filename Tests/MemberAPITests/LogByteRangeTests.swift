@@ -47,7 +47,7 @@ import Vocabulary
         #expect(bytes(.last(5)) == 25..<30)
     }
 
-    @Test func `any range is those very bytes, whatever lines they are of`() async throws {
+    @Test func `any range returns exactly its bytes, regardless of line boundaries`() async throws {
         let lines = (0..<20_000).map { LogLine.out(String(repeating: "x", count: $0 % 17)) }
         try await sink.open(run, job: UID("a1"), keep: .of(bytes: 10_000_000))
         let end = try await sink.append(lines, to: run)

@@ -16,7 +16,7 @@ import Vocabulary
         #expect(line.offset == 7 && line.time == time && line.isOpen && line.base64 == "Yf8=")
     }
 
-    @Test func `tells lines, stretches and ends apart`() {
+    @Test func `distinguishes line, segment and end records`() {
         let documents: [Value] = [
             ["o": 0, "s": "out", "l": "a"], ["o": 2, "s": "out", "n": 9],
             ["next": 11, "end": 40, "missing": [3, 5]], ["next": 11, "end": true], "noise",
@@ -33,7 +33,7 @@ import Vocabulary
     }
 
     @Test(arguments: [[5, 3], [3], [-1, 3], [1, 2, 3]] as [Value])
-    func `passes over missing bytes that are no range`(bounds: Value) {
+    func `ignores a missing field that is not a valid range`(bounds: Value) {
         let missing = LogEndView(lenient: ["next": 0, "missing": bounds]).missing
         #expect(missing == nil)
     }

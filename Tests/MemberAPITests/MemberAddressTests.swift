@@ -14,7 +14,7 @@ struct `A member's address` {
         ("[::]:0", "192.0.2.7:7946", "192.0.2.7:8471"),
         ("192.0.2.1:0", "198.51.100.1:7946", "192.0.2.1:8471"),
     ])
-    func `is told as others dial it`(listen: String, advertise: String?, told: String) {
+    func `is advertised as others can reach it`(listen: String, advertise: String?, told: String) {
         #expect(MemberAddress.http(listen: listen, port: 8_471, advertise: advertise) == told)
     }
 

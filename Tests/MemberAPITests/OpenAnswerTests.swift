@@ -41,7 +41,7 @@ private final class Registry: Sendable {
     }
 }
 
-@Suite struct `An open answer` {
+@Suite struct `A response in progress` {
     private let registry = Registry()
     private let request = HTTPRequest(method: "GET", path: "/v1/thing")
 
@@ -62,7 +62,7 @@ private final class Registry: Sendable {
         try await body(from: router { HTTPResponse(status: 200, body: .stream(stream)) })
     }
 
-    @Test func `that is quiet ends with its token: a feed properly, a log by a cut`() async throws {
+    @Test func `ends on revocation while idle: a feed cleanly, a log with an error`() async throws {
         let feed = HeldStream(isEndless: true)
         let log = HeldStream()
         let feedBody = try await body(of: feed)
@@ -82,7 +82,7 @@ private final class Registry: Sendable {
         #expect(poll.cancelled.isOpen)
     }
 
-    @Test func `ends with a smaller role, and outlives a greater one and a store that is away`()
+    @Test func `ends if the caller's role is reduced, but not if it grows or the store is down`()
         async throws
     {
         let cases: [(Result<Principal, Problem>, goesOn: Bool)] = [
@@ -102,7 +102,7 @@ private final class Registry: Sendable {
     }
 
     @Test(arguments: [false, true])
-    func `that still waits is refused, and what comes too late is dropped`(
+    func `gets 401 if its token is revoked while it waits, and its late stream is cancelled`(
         isForeign: Bool
     ) async throws {
         let late = HeldStream()
@@ -132,7 +132,7 @@ private final class Registry: Sendable {
         try await requireEventually { late.cancelled.isOpen }
     }
 
-    @Test func `that is quick may end its own token`() async {
+    @Test func `that finishes quickly succeeds even if it revokes its own token`() async {
         let router = router { [registry] in
             registry.revoke()
             return .text("revoked")
@@ -140,7 +140,7 @@ private final class Registry: Sendable {
         #expect(await router.respond(request).status == 200)
     }
 
-    @Test func `that is quick is passed over by the watch`() async {
+    @Test func `that finishes quickly is not monitored for revoked access`() async {
         let began = SystemClock.monotonic
         var router = router { .text("done") }
         router.compatHandler = { _, open in
@@ -153,7 +153,7 @@ private final class Registry: Sendable {
         #expect(await router.respond(request).status == 200)
     }
 
-    @Test func `shares its question with all others of the same token`() async throws {
+    @Test func `shares one token check with other responses for the same token`() async throws {
         let stream = HeldStream(isEndless: true)
         let router = router { HTTPResponse(status: 200, body: .stream(stream)) }
         var bodies: [any HTTPBodyStream] = []

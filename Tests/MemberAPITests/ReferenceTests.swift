@@ -13,7 +13,7 @@ import Testing
         return MarkdownTable.text(["metric", "type", "labels", "what it is"], rows)
     }
 
-    @Test func `stand in the reference`() throws {
+    @Test func `match the generated reference page`() throws {
         let page = """
             # Metrics
 

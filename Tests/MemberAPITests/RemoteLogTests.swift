@@ -26,7 +26,7 @@ import Vocabulary
         RemoteLog.addingCopyNote(page, from: offset, NodeName("n1"), NodeName("n2"), at: .epoch)
     }
 
-    @Test func `ends with whose it is and how far it reaches, and is told so once`() {
+    @Test func `ends with one note that names its holder and its length`() {
         let last = noted(page(next: 2, end: 2), from: 0)
         #expect(last.isComplete && last.next == 2 && last.lines.count == 2)
         let text = last.lines.last.map { String(decoding: $0.line.text, as: UTF8.self) }
@@ -38,13 +38,13 @@ import Vocabulary
         #expect(again.isComplete && again.lines.count == 1)
     }
 
-    @Test func `that leads back is not believed`() {
+    @Test func `is rejected if a page's next offset moves backwards`() {
         #expect(RemoteLog.isValidPage(page(next: 2, end: 9), from: 0))
         #expect(RemoteLog.isValidPage(page(next: 2, end: 2), from: 99))
         #expect(!RemoteLog.isValidPage(page(next: 2, end: 9), from: 3))
     }
 
-    @Test func `is passed on as it is where more of it comes, or where it has everything`() {
+    @Test func `gets no note if more pages follow or it is complete`() {
         let more = page(next: 2, end: 9)
         #expect(noted(more, from: 0) == more)
         let whole = page(next: 2, end: 2, isComplete: true)

@@ -35,7 +35,7 @@ import Vocabulary
     let editor = Principal(name: "wang", tenant: "acme", role: .editor)
     let member = Principal(name: "member", tenant: "*", role: .admin, isMember: true)
 
-    @Test func `lets roles do what they include and nothing above`() async {
+    @Test func `allows each role its own routes, and forbids those of higher roles`() async {
         #expect(await status("GET", "/v1/jobs/a", as: reader) == 200)
         #expect(await status("POST", "/v1/jobs/a:pause", as: reader) == 403)
         #expect(await status("POST", "/v1/jobs/a:pause", as: editor) == 200)
@@ -71,7 +71,7 @@ import Vocabulary
         #expect(answer.headers.first { $0.name == "Allow" }?.value == "GET, HEAD, POST")
     }
 
-    @Test func `asks nobody who they are where everybody may come in`() async {
+    @Test func `does not authenticate requests to public routes`() async {
         let routes = [Route("GET", "/healthz", .open) { _ in .text("ok") }]
         let router = Router(
             routes: routes,
@@ -88,7 +88,7 @@ import Vocabulary
             ("a/../b", 400), ("*", 400), ("Old One", 200),
         ]
     )
-    func `knows what can be a tenant, and lets nobody make another`(
+    func `refuses an invalid tenant name, unless that tenant already exists`(
         tenant: String,
         expected: Int
     ) async {

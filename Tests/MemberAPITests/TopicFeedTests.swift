@@ -60,7 +60,7 @@ import Vocabulary
 
     private func place(_ event: Value?) -> String? { event?["rev"]?.string }
 
-    @Test func `begins with a place, from which every member goes on`() async throws {
+    @Test func `begins with a bookmark, and resumes from the position of any event`() async throws {
         let start = try await follow("runs") { !$0.isEmpty }
         #expect(start.map { $0["type"]?.string } == ["bookmark"])
         try await run("a", "b")
@@ -81,7 +81,7 @@ import Vocabulary
     }
 
     @Test(arguments: ManifestKind.allCases)
-    func `has one for each kind of object`(kind: ManifestKind) throws {
+    func `has a topic for each kind of object`(kind: ManifestKind) throws {
         #expect(try FeedTopics([kind.plural]).kinds == [kind.objectKind])
     }
 
@@ -106,7 +106,7 @@ import Vocabulary
         #expect(await body.next() == nil)
     }
 
-    @Test func `tells every node once, and then what changes`() async throws {
+    @Test func `sends every node once, and then only changes`() async throws {
         let node = Member(
             name: NodeName("n1"),
             role: .node,
@@ -132,7 +132,7 @@ import Vocabulary
             ("bank", ["app.bank:pay"], "bank"),
         ] as [(String, [String], String)]
     )
-    func `tells a node's tags only as far as they are about the reader's tenant`(
+    func `hides the node tags that are about other tenants`(
         tenant: String,
         apps: [String],
         served: String
@@ -161,7 +161,7 @@ import Vocabulary
         #expect(try await tags(seenIn: "*") == node.tags)
     }
 
-    @Test func `refuses what is no topic, and a place that is no longer known`() async throws {
+    @Test func `refuses an unknown topic and an expired position`() async throws {
         let wrong = await #expect(throws: Problem.self) {
             try await follow("runs,job") { _ in true }
         }
@@ -194,12 +194,12 @@ import Vocabulary
     }
 
     @Test(arguments: ["1.4172", "1.4172~1.88231", "1.4172~2.88231.5"])
-    func `writes and reads its places`(_ text: String) {
+    func `parses and prints its positions`(_ text: String) {
         #expect(FeedPosition(text)?.description == text)
     }
 
     @Test(arguments: ["", "1", "1.2~", "1.2~3", "1.2~3.4.0", "1.2~3.4.5.6", "1.2~x.1", "~1.2"])
-    func `takes nothing else for a place`(_ text: String) {
+    func `refuses a malformed position`(_ text: String) {
         #expect(FeedPosition(text) == nil)
     }
 

@@ -39,8 +39,7 @@ import Testing
         #expect(error?.description.contains("line 2 has a second value") == true)
     }
 
-    @Test func `a store that an earlier release made without the blanks is not left behind`() throws
-    {
+    @Test func `a store at the path without spaces, as old releases made it, is reported`() throws {
         let former = folder + "/mydata"
         try FileStore.makeFolder(former)
         try FileStore.replace(former + "/store.db", with: [])

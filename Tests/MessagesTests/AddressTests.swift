@@ -31,7 +31,7 @@ import Vocabulary
         #expect(request.refusal?.hasPrefix("url: a message could choose the host") == true)
     }
 
-    @Test func `do not choose it by a header, or for an address that is the secret`() {
+    @Test func `cannot choose the host by a Host header, or in a URL that is the secret`() {
         let header: Value = [
             "url": "https://a.example", "secret": "s", "headers": ["HOST": "{{to}}"],
         ]

@@ -90,7 +90,7 @@ extension AlertMachine {
     @Test(arguments: [
         ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
     ])
-    func `come when they were planned`(quiet: String, minutes: [Int]) throws {
+    func `are sent at their planned times`(quiet: String, minutes: [Int]) throws {
         var machine = machine(["escalate": escalationLevels, "quiet": .string(quiet)])
         _ = machine.told(minute: 0)
         let incident = try #require(machine.incidents.values.first)

@@ -47,7 +47,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(hook.outcome(ChannelResponse(status: 404, body: body)).response == quoted)
     }
 
-    @Test func `is final only where a webhook is gone`() {
+    @Test func `is final only if a webhook returns 410 Gone`() {
         let gone = ChannelResponse(status: 410, body: "")
         #expect(hook.outcome(gone).isFinal && hook.outcome(gone).outcome == .refused)
         #expect(!hook.outcome(ChannelResponse(status: 404, body: "")).isFinal)

@@ -17,7 +17,7 @@ import Vocabulary
         #expect(try MessageTemplate(spec, language: .english).document([:]).code == "c")
     }
 
-    @Test func `of a channel that came without its secrets takes no job's mail`() {
+    @Test func `of a channel that lacks its secrets is not used for jobs' mail`() {
         let mail: Value = ["type": "mail", "url": "smtp://a.example:25", "from": "r@a.example"]
         var rules = MessageRules()
         let lost: Value = ["spec": mail, "sealed": .string(Channel.lostCiphertext)]

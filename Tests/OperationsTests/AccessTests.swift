@@ -8,7 +8,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: another way to ask that forgets to look at who asks.
-@Suite struct `Operations refuse by themselves` {
+@Suite struct `Operations check access themselves and refuse` {
     private func perform(
         _ permission: Permission,
         _ operations: Operations,
@@ -66,7 +66,7 @@ import Vocabulary
     }
 
     @Test(arguments: Permission.allCases)
-    func `whoever has too small a role`(permission: Permission) async throws {
+    func `a caller whose role is too low`(permission: Permission) async throws {
         let fixture = try ServiceFixture()
         try await fixture.make("a")
         let (head, words) = (await fixture.store.pulse().head, fixture.fleet.words)
@@ -88,7 +88,7 @@ import Vocabulary
         #expect(await kind(as: permission.role) != .notAllowed)
     }
 
-    @Test func `whoever is of one tenant, where all share something`() async throws {
+    @Test func `a tenant's editor who tries to drain a node`() async throws {
         let fixture = try ServiceFixture()
         let problem = await #expect(throws: Problem.self) {
             try await fixture.operations.drains.drain(NodeName("n1"), as: .editor)

@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Operations
 
 /// What these are to catch: a token of one app that reads, feeds or holds up what is another's.
-@Suite struct `A token that is held to an app` {
+@Suite struct `A token that is restricted to an app` {
     private let shop: ServiceFixture
     private let worker = Caller.of("billing", role: .worker)
     private let editor = Caller.of("billing", role: .editor)
@@ -125,7 +125,7 @@ import Vocabulary
             ["executor": ["app": "billing", "handler": "sweep", "id": 7]],
         ] as [Value]
     )
-    func `is held alike by every way of editing`(spec: Value) async throws {
+    func `is restricted in the same way by every kind of edit`(spec: Value) async throws {
         let operations = shop.operations
         let name = "billing/y"
         try await shop.make(name, spec)
@@ -201,7 +201,7 @@ import Vocabulary
         #expect(await declaring([name: granted]) == "")
     }
 
-    @Test func `still changes its own jobs in an after that has a granted one`() async throws {
+    @Test func `can edit its own entries in after, and keeps those of an editor`() async throws {
         let name = "billing/pay"
         func declare(after own: String) async throws -> Set<String> {
             #expect(
@@ -219,7 +219,7 @@ import Vocabulary
         #expect(try await declare(after: "fetch") == ["fetch", "payroll"])
     }
 
-    @Test func `does not go on following a name that another takes over`() async throws {
+    @Test func `cannot keep following a job that an editor takes over`() async throws {
         #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
         let problem = await #expect(throws: Problem.self) {
@@ -315,7 +315,7 @@ import Vocabulary
         #expect(!reason.isEmpty)
     }
 
-    @Test func `does its work, as editors may and operators may not`() async {
+    @Test func `can register its executors, as editors can and operators cannot`() async {
         func mayWork(_ role: Role, app: String?) async -> Bool {
             let caller = Caller.of(app, role: role)
             return await refusal {

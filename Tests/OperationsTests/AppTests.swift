@@ -99,7 +99,7 @@ import Vocabulary
         }
     }
 
-    @Test func `are paused together, and a resume takes back that pause only`() async throws {
+    @Test func `are paused together, and a resume removes only that pause`() async throws {
         try await declare(["a": [:], "b": [:]])
         _ = try await shop.operations.pauses.pause("a", reason: "audit", as: .editor)
         #expect(
@@ -121,7 +121,7 @@ import Vocabulary
         )
     }
 
-    @Test func `get a run that no worker took once more, without a retry of their own`()
+    @Test func `requeue a run that no worker took, even without retries`()
         async throws
     {
         try await declare(["a": [:]])

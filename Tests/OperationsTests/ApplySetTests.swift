@@ -94,8 +94,7 @@ extension ManifestKind {
         #expect(await set(of: .job, "late") == "gone")
     }
 
-    @Test func `takes in objects that are in none, and changes nothing else of them`() async throws
-    {
+    @Test func `adopts objects that are in no set, and changes nothing else`() async throws {
         try await apply(all("a"))
         var before: [[UInt8]] = []
         for kind in Self.kinds { before.append(await record(kind, "a")?.body ?? []) }
@@ -134,7 +133,7 @@ extension ManifestKind {
         #expect(await set(of: .job, "a") == "bank")
     }
 
-    @Test func `does not take in what has changed since its version`() async throws {
+    @Test func `does not adopt an object whose version does not match`() async throws {
         try await apply([job("a")])
         let problem = await #expect(throws: Problem.self) {
             try await apply([job("a").with(["version": 7])], SetAssignment("shop"))
@@ -173,7 +172,7 @@ extension ManifestKind {
         #expect(await set(of: .job, "b") == "-")
     }
 
-    @Test func `gets a job back that is brought back`() async throws {
+    @Test func `contains a pruned job again after the job is rolled back`() async throws {
         try await apply([job("a"), job("b")], SetAssignment("shop"))
         try await apply([job("b")], SetAssignment("shop"), pruning: [.job])
         _ = try await fixture.operations.jobs.rollBack("a", to: "1", as: .editor)
@@ -190,7 +189,7 @@ extension ManifestKind {
     }
 
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])
-    func `is not emptied for want of manifests`(manifests: [Value]) async throws {
+    func `refuses a prune that would empty it`(manifests: [Value]) async throws {
         try await apply([job("a")], SetAssignment("shop"))
         await #expect(throws: Problem.wouldEmptySet("shop")) {
             try await apply(manifests, SetAssignment("shop"), pruning: Self.kinds)

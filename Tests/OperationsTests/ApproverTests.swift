@@ -122,7 +122,7 @@ import Vocabulary
         #expect(await waiting().isEmpty)
     }
 
-    @Test func `is asked again by anybody if the approvals before it were given`() async throws {
+    @Test func `can be retried by anybody if it is an approval after granted ones`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": "audit", "shell": "true"])
         _ = try await operations.runs.start("build", as: bo)
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(await waiting().sorted() == ["audit", "release"])
     }
 
-    @Test func `is not asked again round an approval that was never given`() async throws {
+    @Test func `cannot be retried to bypass an approval that was never granted`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         _ = try await operations.runs.start("audit", as: ada)
         let refused = try await run("audit", to: .failed)

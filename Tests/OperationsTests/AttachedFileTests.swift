@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Operations
 
-@Suite struct `A job that brings files` {
+@Suite struct `A job with attached files` {
     private static let script: Value = "#!/bin/sh\n"
     private let shop: ServiceFixture
 
@@ -47,7 +47,7 @@ import Vocabulary
         "a\0b", "a\nb", "a\u{7F}", "rota-script", "rota-script/a", "1/2/3/4/5/6/7/8/9",
         String(repeating: "é", count: 128),
     ])
-    func `cannot name a file so`(name: String) async {
+    func `is refused if a file name is unsafe, reserved or too long`(name: String) async {
         #expect(await faults(bringing([name])).hasPrefix("#/shell/files/"))
     }
 

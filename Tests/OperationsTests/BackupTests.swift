@@ -113,7 +113,7 @@ import Vocabulary
         #expect(await new.store.object(objects[2].record.key)?.uid == objects[2].record.uid)
     }
 
-    @Test func `bring back a tenant's deleted jobs, but not its removed namesake's`() async throws {
+    @Test func `restore deleted jobs, but not of a removed tenant of the same name`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         for name in ["former", "own"] {
             try await old.make(name)

@@ -68,7 +68,7 @@ import Vocabulary
     }
 
     @Test(arguments: [false, true])
-    func `says what it holds back, which is nothing of an only worker`(isOnly: Bool) async throws {
+    func `reports the fields it keeps, but none for the only worker`(isOnly: Bool) async throws {
         try await run([1, 2, 1])
         let answer = try await shop.operations.apps.declare(
             [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],

@@ -50,7 +50,7 @@ import Vocabulary
     }
 
     @Test(arguments: [("b", 7), ("", 7), ("s", 7)])
-    func `do so in a numbered build while one is down`(other: String, build: Int) async throws {
+    func `keep the jobs of a stopped peer of their build`(other: String, build: Int) async throws {
         try await run(("as", build), (other, build))
         #expect(try await run((other, build), minutes: 10) == "")
     }
@@ -78,7 +78,7 @@ import Vocabulary
         #expect(jobs.flatMap(\.job.spec.flow.parameters.keys) == ["day"])
     }
 
-    @Test func `do so while a new build starts them one after the other`() async throws {
+    @Test func `keep each other's jobs while a new build starts them one by one`() async throws {
         try await run(("as", 1), ("bs", 1), ("", 1))
         #expect(try await run(("", 2), ("bs", 2), minutes: 2) == "")
         #expect(try await run(("", 2), ("bs", 2), ("as", 2), minutes: 5) == "")
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(try await shop.operations.apps.jobs(in: "acme") { _ in true }.count == 1)
     }
 
-    @Test func `go on from what a node without sets has recorded`() async throws {
+    @Test func `continue from the records of a node that did not track sets`() async throws {
         try await run(("ab", 1))
         try await Ledger(shop.store).post([.remove("worker-sets/acme billing")])
         #expect(try await run(("c", 1), minutes: 5) == "")
@@ -148,7 +148,7 @@ import Vocabulary
         #expect(sets == DeclaredSets(stored))
     }
 
-    @Test func `lose no job when they are of more kinds than are kept apart`() {
+    @Test func `lose no job when they declare more sets than are tracked separately`() {
         var sets = DeclaredSets(nil)
         for number in 0..<50 { sets.declare(["job-\(number)"], of: 1, at: ServiceFixture.start) }
         #expect(sets.names.count == 50)

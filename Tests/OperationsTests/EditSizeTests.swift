@@ -5,7 +5,7 @@ import Operations
 import Testing
 import Vocabulary
 
-@Suite struct `What an edit comes to` {
+@Suite struct `The size limit of an edit` {
     private let shop: ServiceFixture
     private var operations: Operations { shop.operations }
 
@@ -58,7 +58,7 @@ import Vocabulary
         #expect(await refusal([manifest("c")], pruning: [.job]) == nil)
     }
 
-    @Test func `counts manifests that are wrong, and stops reading them`() async throws {
+    @Test func `counts invalid manifests too, and reading stops after 100 errors`() async throws {
         try await make("a", bytes: 1 << 20)
         let wrong = manifest("a", ["timeout": "soon"])
         #expect(await refusal(Array(repeating: wrong, count: 15))?.errors.count == 15)
@@ -69,7 +69,7 @@ import Vocabulary
         #expect(problem?.detail == "Nothing was applied: more than 100 errors.")
     }
 
-    @Test func `reads no more jobs at once than a protocol without pages may have`() async throws {
+    @Test func `also caps the jobs that are read for a protocol without paging`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
         try await shop.make("c")
         let refusal = await #expect(throws: Problem.self) {
@@ -135,7 +135,7 @@ import Vocabulary
         #expect(try await operations.editor.job("a", tenant: "acme").job.links.followers.isEmpty)
     }
 
-    @Test func `gives a sweep the first jobs where all are too many`() async throws {
+    @Test func `gives a sweep only the first jobs if all of them would exceed it`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
         for name in ["c", "d"] { try await shop.make(name) }
         let found = try await operations.editor.firstJobs(in: "acme") { _, _ in true }
@@ -167,7 +167,7 @@ import Vocabulary
 }
 
 @Suite struct `The ledger in a backup` {
-    @Test func `comes in pages of few bytes, without what is one store's own`() async throws {
+    @Test func `is paged by bytes, and omits entries that are local to the store`() async throws {
         let shop = try ServiceFixture()
         let saved =
             ["a/1", "localize/1", "tenant/1"] + (100..<150).map { "version/\($0)" } + ["worker/1"]

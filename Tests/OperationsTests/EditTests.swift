@@ -6,7 +6,7 @@ import Vocabulary
 @Suite struct `Edits of jobs` {
     private let other: Value = ["shell": "false", "schedule": "0 * * * *"]
 
-    @Test func `that name no version build on what others did meanwhile`() async throws {
+    @Test func `without a version apply on top of concurrent edits`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         let first = try await fixture.make("a").version
@@ -26,7 +26,7 @@ import Vocabulary
         #expect(try await fixture.pause(of: "a")?.reason == "moving", "the pause was undone")
     }
 
-    @Test func `that name an old version are refused, and say who was faster`() async throws {
+    @Test func `with an old version are refused, and give the current version`() async throws {
         let fixture = try ServiceFixture()
         let first = try await fixture.make("a").version
         _ = try await fixture.operations.pauses.pause("a", as: .editor)
@@ -58,7 +58,7 @@ import Vocabulary
         #expect(problem?.kind == .nameTaken)
     }
 
-    @Test func `change nothing on trial, and are refused as in earnest`() async throws {
+    @Test func `change nothing in a dry run, but are still validated`() async throws {
         let fixture = try ServiceFixture()
         let made = try await fixture.make("a")
         let words = fixture.fleet.words
@@ -83,7 +83,7 @@ import Vocabulary
         #expect(problem?.errors.first?.pointer == "#/spec/shel")
     }
 
-    @Test func `of what is not there say so, or make it`() async throws {
+    @Test func `of a missing job fail or create it, depending on the precondition`() async throws {
         let fixture = try ServiceFixture()
         let key = ObjectKey(tenant: "acme", kind: .job, name: "a")
         func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
@@ -100,7 +100,7 @@ import Vocabulary
         #expect(try await !replace(.anything).isNew)
     }
 
-    @Test func `come with a word to the nodes`() async throws {
+    @Test func `notify the nodes`() async throws {
         let fixture = try ServiceFixture()
         try await fixture.make("a")
         _ = try await fixture.operations.jobs.remove("a", expecting: .anything, as: .editor)

@@ -17,7 +17,7 @@ import Vocabulary
         return hook
     }
 
-    @Test func `that has proved nothing has the store asked ten times a second at most`() throws {
+    @Test func `that is unauthenticated causes at most ten store reads a second`() throws {
         let desk = try ServiceFixture().operations.timerBatcher
         let admitted = (0..<1_000).filter {
             desk.allowsRefresh(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
@@ -94,7 +94,7 @@ import Vocabulary
     }
 
     @Test(arguments: [HookSpec.Scheme.stripe, .standard])
-    func `is refused from five minutes off`(_ scheme: HookSpec.Scheme) {
+    func `is refused if its timestamp is off by five minutes or more`(_ scheme: HookSpec.Scheme) {
         let codes = [299, 300, -299, -300].map { refusal(scheme, headers(scheme, age: $0), body) }
         #expect(codes == [nil, "hook-too-old", nil, "hook-too-old"])
     }
@@ -157,7 +157,7 @@ import Vocabulary
             (.keep, "x", ["a", "a"], 1),
         ] as [(HookSpec.Duplicates?, String, [String], Int)]
     )
-    func `with a token counts`(
+    func `with a token is deduplicated by its idempotency key, or else by the duplicates setting`(
         choice: HookSpec.Duplicates?,
         body: String,
         ids: [String],

@@ -321,7 +321,7 @@ import Vocabulary
             ),
         ] as [([String: Value], String?)]
     )
-    func `is warned of`(fields: [String: Value], code: String?) throws {
+    func `gets warnings for likely mistakes`(fields: [String: Value], code: String?) throws {
         #expect(
             try JobSpec(checking: Self.spec(fields)).warnings.map(\.code)
                 == [code].compactMap(\.self)

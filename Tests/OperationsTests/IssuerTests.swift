@@ -39,7 +39,7 @@ import Vocabulary
         return try await operations.users.update("ada", .init(checking: patch), as: caller)
     }
 
-    @Test func `that is beyond a tenant's admin sends them to an admin of the cluster`()
+    @Test func `that a tenant's admin may not change refers them to a cluster admin`()
         async throws
     {
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: local)
@@ -110,8 +110,7 @@ import Vocabulary
         #expect(try await login().password != nil)
     }
 
-    @Test func `of release 0.2.0 ends with every right that may be new to its issuer`() async throws
-    {
+    @Test func `from 0.2.0 is revoked when its user gains rights in other tenants`() async throws {
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: root)
         let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
             ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),

@@ -11,7 +11,7 @@ import Vocabulary
     init() throws { shop = try ServiceFixture(storeFollowsClock: true) }
 
     @Test(arguments: [1, 24])
-    func `counts on a serial chain having run in the time that a restore has lost`(
+    func `refuses a retry if a serial chain may have run in the period that a restore lost`(
         hours: Int
     ) async throws {
         try await shop.make("extract", ["shell": "true", "schedule": "0 6 * * *", "serial": true])
@@ -25,7 +25,7 @@ import Vocabulary
         #expect(await shop.waiting().count == (hours < 6 ? 1 : 0))
     }
 
-    @Test func `runs no paused day twice when the job has forgotten its jitter of then`()
+    @Test func `does not backfill a day twice after its old jitter has left the job's history`()
         async throws
     {
         try await shop.make("sync", ["shell": "true", "schedule": "0 6 * * *"])

@@ -17,7 +17,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         String(decoding: NotifierRecord(Array(stored.utf8)).bytes(nonce: "t"), as: UTF8.self)
     }
 
-    @Test func `of the notifier keeps paces and omissions as they are`() {
+    @Test func `of the notifier preserves its send rates and recorded failures`() {
         let stored = #"""
             {"commit":7,"epoch":3,"node":"n1","omissions":{"shop":{"at":"1970-01-01T00:00:03Z",\#
             "more":1,"what":"w"}},"paces":{"a":null,"b":{"starts":[1]}},\#
@@ -34,7 +34,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(troubles.map(\.tenant) == ["shop"] && troubles.map(\.what.text) == ["w"])
     }
 
-    @Test func `of the notifier is that of none if it is nonsense`() {
+    @Test func `of the notifier falls back to defaults if it is malformed`() {
         let least = #"""
             {"commit":null,"epoch":null,"node":"","omissions":{},"paces":{},\#
             "read":"1970-01-01T00:00:00Z","turn":"t","worked":null}
@@ -69,7 +69,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(Login(try parsed(stored), at: second(6)).sessions.isEmpty)
     }
 
-    @Test func `of a login drops a pass without its times, and all but the newest`() throws {
+    @Test func `of a login drops links and sessions without times, and keeps 20 sessions`() throws {
         let least = #"""
             {"link":null,"password":null,"password_issuer":null,"sessions":[]}
             """#

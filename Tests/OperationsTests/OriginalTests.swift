@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Operations
 
-@Suite struct `The document that a job came as` {
+@Suite struct `The original document of a job from another scheduler` {
     private let shop: ServiceFixture
     private let key = Caller.editor.job("pay")
     private var operations: Operations { shop.operations }
@@ -27,7 +27,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["its own endpoint", "Rota's API", "pruning"])
-    func `outlasts an edit, and goes when the job is deleted through`(way: String) async throws {
+    func `survives an edit, and is removed when the job is deleted`(way: String) async throws {
         try await adopt(["owner": "li"])
         let edit: Value = ["kind": "job", "name": "pay", "spec": ["shell": "date"]]
         _ = try await operations.manifests.apply([edit], as: .editor)

@@ -70,7 +70,7 @@ extension ServiceFixture {
         #expect(try await fixture.add("second", under: quota))
     }
 
-    @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
+    @Test func `apply to every kind in one apply, but allow updates over quota`() async throws {
         // So that the tenant is over its quota, and not only at it.
         try await fixture.apply(.channel, "spare", channel)
         try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
@@ -308,8 +308,7 @@ extension ServiceFixture {
         #expect(problem?.kind == .tooLarge && problem?.detail.contains("notes") == true)
     }
 
-    @Test func `name a notifier that records nothing, and to each its own omissions`() async throws
-    {
+    @Test func `report a stalled notifier to all, and its failures only per tenant`() async throws {
         func concerned(_ tenant: String?) async throws -> [String?] {
             try await operations.messages.notifierIncidents(of: tenant).map(\.tenant)
         }

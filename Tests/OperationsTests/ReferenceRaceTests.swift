@@ -12,7 +12,7 @@ import Vocabulary
 
     init() throws { fixture = try ServiceFixture() }
 
-    @Test func `is not deleted if a job joins it, a pool, while the deletion is under way`()
+    @Test func `is not deleted if it is a pool that a job starts using during the deletion`()
         async throws
     {
         _ = try await operations.manifests.apply(

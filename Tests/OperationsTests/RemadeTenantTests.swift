@@ -18,7 +18,7 @@ import Vocabulary
         try await shop.operations.tenants.removeTenant(as: root)
     }
 
-    @Test func `is made anew in no way, until that member has gone`() async throws {
+    @Test func `cannot be recreated in any way until that member has gone`() async throws {
         let operations = shop.operations
         let token = TokenScope(name: "ci", tenant: "bank", role: .reader)
         let ways: [() async throws -> Void] = [

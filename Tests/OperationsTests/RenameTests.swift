@@ -171,7 +171,7 @@ import Vocabulary
         #expect(history.names(on: RunTotals.day(of: noon(day))).sorted().joined() == names)
     }
 
-    @Test func `keeps its former name and the fields that its client sent in vain`() async throws {
+    @Test func `keeps its name history and the warnings about ignored fields`() async throws {
         let old = try await operations.foreignJobs.putForeignJob(
             "a",
             Self.spec,

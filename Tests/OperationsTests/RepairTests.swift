@@ -25,7 +25,7 @@ import Vocabulary
         #expect(await shop.waiting().isEmpty)
     }
 
-    @Test func `marks nothing past an approval of others`() async throws {
+    @Test func `cannot mark a job as done to bypass another user's approval`() async throws {
         try await shop.make("sign-off", ["approval": ["by": ["ada"]]])
         try await shop.make("release", ["after": "sign-off", "shell": "true"])
         try await shop.make("announce", ["after": "release", "shell": "true"])
@@ -43,7 +43,7 @@ import Vocabulary
         #expect(await shop.waiting().map(\.name.name) == ["announce"])
     }
 
-    @Test func `as a whole repeats no job past an approval of others`() async throws {
+    @Test func `cannot retry the whole chain to bypass another user's approval`() async throws {
         try await shop.make("build", ["shell": "true"])
         try await shop.make("ok", ["after": "build", "approval": ["by": ["ada"]]])
         try await shop.make("tests", ["after": "build", "shell": "true"])
@@ -64,7 +64,7 @@ import Vocabulary
         #expect(try await operations.runs.retryChain(of: first, as: ada) == ["tests"])
     }
 
-    @Test func `starts with no values that are too much for all its jobs`() async throws {
+    @Test func `is refused if its parameters, copied to every job, are too large`() async throws {
         let names = (1...30).map { "p\($0)" }
         let declared = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, [:]) }))
         try await shop.make("a", ["shell": "true", "parameters": declared])
@@ -139,7 +139,7 @@ import Vocabulary
         #expect(problem?.detail.contains(words) == true)
     }
 
-    @Test func `waits with serial chains and planned quiet for the last older member`()
+    @Test func `refuses serial chains and planned pauses and silences while a member is outdated`()
         async throws
     {
         try await shop.make("a")

@@ -4,8 +4,8 @@ import Operations
 import Testing
 import Vocabulary
 
-@Suite struct `Runs by hand` {
-    @Test func `start once under one id, and not beside themselves`() async throws {
+@Suite struct `Manual runs` {
+    @Test func `start once per request id, and are refused while one is running`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         try await fixture.make("a")
@@ -53,7 +53,7 @@ import Vocabulary
         #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).isEmpty)
     }
 
-    @Test func `can be taken back while they wait`() async throws {
+    @Test func `can be cancelled while they are pending`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         try await fixture.make("a", ["shell": "true", "overlap": "allow"])
@@ -70,7 +70,7 @@ import Vocabulary
         #expect(try await operations.runs.cancelStarts(of: "a", as: .editor) == [pendingStarts[1]])
     }
 
-    @Test func `are taken back in batches, by number and by time`() async throws {
+    @Test func `are cancelled in batches, limited by count and by time`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         try await fixture.make("a", ["shell": "true", "overlap": "allow"])
@@ -88,7 +88,7 @@ import Vocabulary
         #expect(batches == [[1, 4], [3, 1], [1, 0]])
     }
 
-    @Test func `of the past start where none was, and on trial none does`() async throws {
+    @Test func `by backfill start each missed time once, and none in a dry run`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         try await fixture.make("a")
@@ -115,7 +115,7 @@ import Vocabulary
             (-10, 0, 10_001, "#/limit"),
         ] as [(Int64, Int64, Int?, String)]
     )
-    func `of the past are of the past`(
+    func `by backfill are refused for a reversed or future range, or an invalid limit`(
         from: Int64,
         to: Int64,
         limit: Int?,

@@ -101,7 +101,7 @@ extension ServiceFixture {
         #expect(!String(reflecting: problem).contains("4711"))
     }
 
-    @Test func `is changed by editors of the whole tenant only, even to what it is`() async throws {
+    @Test func `can be written only by a tenant's editors, even if unchanged`() async throws {
         try await fixture.secret("billing/db", ["value": "hunter2"])
         var ofApp = Caller.editor
         ofApp.app = "billing"
@@ -133,7 +133,7 @@ extension ServiceFixture {
     }
 }
 
-@Suite struct `What names a secret` {
+@Suite struct `An object that refers to a secret` {
     private static let users: [Value] = [
         ["kind": "job", "name": "a", "spec": ["shell": "true", "secrets": ["DB": "secret:db"]]],
         ["kind": "channel", "name": "a", "spec": ["type": "slack", "url": "secret:db"]],
@@ -241,7 +241,7 @@ extension ServiceFixture {
     }
 
     @Test(arguments: ["secret:DB", "secret:", "secret:a/../b"])
-    func `is refused what cannot be a name, and does not seal it`(text: Value) async {
+    func `is refused if the secret's name is invalid`(text: Value) async {
         let channel: Value = [
             "kind": "channel", "name": "a", "spec": ["type": "pagerduty", "secret": text],
         ]
@@ -250,7 +250,7 @@ extension ServiceFixture {
         #expect(pointers == ["#/items/0/spec/secret", "#/items/1/spec/secrets/DB"])
     }
 
-    @Test func `as its address sends no sealed value there`() async throws {
+    @Test func `as its URL cannot also have an inline secret`() async throws {
         try await fixture.secret("db", ["value": "https://chat.example.org/t"])
         let spec: Value = ["type": "feishu", "url": "secret:db", "secret": "hunter2"]
         let faults = await problem(of: ["kind": "channel", "name": "a", "spec": spec])?.errors

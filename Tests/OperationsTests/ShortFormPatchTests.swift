@@ -5,7 +5,7 @@ import Operations
 import Testing
 import Vocabulary
 
-@Suite struct `A patch that goes into a short form` {
+@Suite struct `A patch to a field in short form` {
     @Test(
         arguments: [
             ("retries", ["backoff": "5s"], ["limit": 3, "backoff": "5s"]),
@@ -23,7 +23,7 @@ import Vocabulary
             ("after", ["a"], "a"),
         ] as [(String, Value, Value)]
     )
-    func `keeps it, unless it says a whole value`(
+    func `keeps the existing value, unless the patch replaces it entirely`(
         field: String,
         change: Value,
         result: Value

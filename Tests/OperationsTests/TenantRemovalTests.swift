@@ -196,7 +196,7 @@ extension ServiceFixture {
         acme = Furnisher(shop: shop, tenant: "acme")
     }
 
-    @Test func `leaves no object and no entry of any kind, and all of its neighbours'`()
+    @Test func `removes all its objects and ledger entries, and none of similarly named tenants`()
         async throws
     {
         for (digit, name) in ["acm", "acme/eu", "acme2"].enumerated() {
@@ -257,7 +257,7 @@ extension ServiceFixture {
         #expect(try await operations.editor.tenant("default").quotas[.jobs] == nil)
     }
 
-    @Test func `takes what the notifier has noted of it, and of no other`() async throws {
+    @Test func `removes the notifier's records of that tenant only`() async throws {
         try await operations.tenants.update([:], as: acme.admin)
         var record = NotifierRecord(nil)
         for tenant in ["acme", "bank"] {
@@ -297,7 +297,7 @@ extension ServiceFixture {
         #expect(await refusal()?.detail == "Tenant acme still has users.")
     }
 
-    @Test func `overtakes an addition that was decided before it`() async throws {
+    @Test func `makes an addition that was checked before it fail with a conflict`() async throws {
         try await acme.add(ObjectKind.channel)
         let writes = try await operations.editor.tenancy.admit(to: ["acme"])
         try await operations.tenants.removeTenant(as: acme.admin)
@@ -337,7 +337,7 @@ extension ServiceFixture {
     }
 
     @Test(arguments: [false, true])
-    func `relieves the notifier only if that knows of it`(hasIncident: Bool) async throws {
+    func `restarts the notifier's turn only if it had an incident`(hasIncident: Bool) async throws {
         try await Ledger(shop.store).post(
             LedgerWrite.replace(
                 MessageKeys.notifier,

@@ -75,7 +75,7 @@ import Vocabulary
         }
     }
 
-    @Test func `can ask who did what, and go back`() async throws {
+    @Test func `has an audit log of who did what, and can roll jobs back`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
         try await fixture.make("a", ["shell": "one"])

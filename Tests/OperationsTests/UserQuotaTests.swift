@@ -81,7 +81,7 @@ private func admin(of tenant: String) -> Caller {
         #expect(try await users(of: "shop") == ["ada"])
     }
 
-    @Test func `fails the commit of a user whom another has overtaken`() async throws {
+    @Test func `makes the later of two concurrent additions fail with a conflict`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) {

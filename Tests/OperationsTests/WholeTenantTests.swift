@@ -118,7 +118,7 @@ extension ServiceFixture {
             .decrypted(key, by: fixture.fleet.vault)
     }
 
-    @Test func `keeps nothing out, and sends nothing until they are written`() async throws {
+    @Test func `is applied, but sends nothing until its secrets are set`() async throws {
         let manifests = [
             manifest("channel", "ops", sealed),
             manifest("policy", "p", ["when": "failed", "channel": "ops"]),
@@ -141,13 +141,13 @@ extension ServiceFixture {
     }
 
     @Test(arguments: ["url", "secret"])
-    func `is refused for one that is no text, which is not quoted`(field: String) async {
+    func `is refused if a secret is not a string, without echoing it`(field: String) async {
         let number = manifest("channel", "ops", sealed.with(plain).with([field: 20_261_226]))
         let faults = await fixture.problem(of: [number])?.errors
         #expect(faults?.map(\.detail) == ["this is not a string; write it in quotes"])
     }
 
-    @Test func `tells a token of an app nothing by being unchanged`() async throws {
+    @Test func `is refused for an app's token even if nothing would change`() async throws {
         let whole = manifest("channel", "ops", sealed.with(plain))
         _ = try await fixture.operations.manifests.apply([whole], as: .editor)
         var ofApp = Caller.editor

@@ -130,7 +130,7 @@ extension ServiceFixture {
     }
 
     @Test(arguments: [0, 1])
-    func `is taken back without another pause of the same reason`(at hour: Int) async throws {
+    func `is cancelled without ending a pause with the same reason`(at hour: Int) async throws {
         let window = try await shop.addWindow { $0.catchesUp = hour == 0 }
         try await shop.move(to: hour)
         _ = try await shop.operations.pauses.pause("web", reason: "disk", as: .editor)
@@ -251,7 +251,7 @@ extension ServiceFixture {
         )
     }
 
-    @Test func `leaves out jobs that came later, were let out, or are on hold`() async throws {
+    @Test func `omits jobs that were added later, released early, or are paused`() async throws {
         try await shop.make("held")
         try await shop.addWindow()
         try await shop.move(to: 0)
@@ -300,7 +300,7 @@ extension ServiceFixture {
         #expect(try await shop.catchUp() == ["load 2"])
     }
 
-    @Test func `leaves a chain cut that a skipping window has cut in its first second`()
+    @Test func `does not continue a chain interrupted in the first second of a skipping window`()
         async throws
     {
         try await shop.make("load", ["shell": "true", "after": "sync"])

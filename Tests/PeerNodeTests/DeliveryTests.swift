@@ -42,7 +42,7 @@ final class `A delivery to the runner`: Sendable {
         )
     }
 
-    @Test func `is the host's fault without a runner, unless it is too late anyway`() async throws {
+    @Test func `without a runner is a host failure, unless its deadline has passed`() async throws {
         let timely = await link().deliver(try delivery(within: .seconds(3_600)))
         #expect(timely.outcome == .later && timely.isHostFailure)
         let late = await link().deliver(try delivery(within: .zero))

@@ -89,7 +89,7 @@ import Vocabulary
         #expect(schedule.isDue(with: steps[steps.count - 1], at: now) == isDue)
     }
 
-    @Test func `each absence is waited for once`() {
+    @Test func `each absence of a node gets one grace period`() {
         var tracker = CandidateTracker(grace: .seconds(300))
         let steps: [(Int, Int, Bool)] = [
             (0, 1, true), (299, 1, true), (300, 1, false), (400, 2, true), (700, 2, false),

@@ -89,7 +89,7 @@ import Vocabulary
         }
     }
 
-    @Test func `a session that could not be noted is noted with the next renewal`() async throws {
+    @Test func `a failed write of the session file is retried at the next renewal`() async throws {
         store.failures.withLock { $0 = 1 }
         store.gate.open()
         try await carrying { parts in
@@ -105,8 +105,7 @@ import Vocabulary
     }
 
     /// A node that stops checks these two, and then closes its session.
-    @Test func `an end that has left the dispatcher is with the completions at once`() async throws
-    {
+    @Test func `a result is in the completion queue once its run is no longer open`() async throws {
         let parts = try await parts()
         defer { parts.loop.stop() }
         let order = RunOrder.order(.shell(ShellTask(command: "true")))

@@ -126,7 +126,7 @@ import Vocabulary
         #expect(PodSweep.surplus(of: pods) == ["1"])
     }
 
-    @Test func `takes a Pod without a record only if it is idle, and of a job of ours`()
+    @Test func `removes a Pod without a run record only if it is not running and its job is known`()
         async throws
     {
         #expect(try await removes("a-r9", run: "r9"))

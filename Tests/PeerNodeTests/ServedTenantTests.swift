@@ -36,7 +36,7 @@ import Vocabulary
         }
     }
 
-    @Test func `choose who sends a message, each try beginning with the next`() {
+    @Test func `decide which nodes relay a message, in an order that rotates with each try`() {
         func member(_ name: String, _ tenants: String?, _ state: MemberState = .alive) -> Member {
             var member = Member(
                 name: NodeName(name),

@@ -28,7 +28,7 @@ import Testing
         #expect(await reader.value == 7)
     }
 
-    @Test func `has a reader that is on the loop from its first line`() async {
+    @Test func `has an event loop that is current from the start of a task`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         await loop.run { #expect(loop.isCurrent) }

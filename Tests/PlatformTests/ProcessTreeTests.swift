@@ -132,7 +132,7 @@ import Testing
         #expect(snapshot.endedStrays(sparing: [100]).map(\.processID) == [102])
     }
 
-    @Test func `marks of different runs differ, those of one do not`() {
+    @Test func `process markers differ between runs, and are stable for one run`() {
         let marks = (0..<10_000).map { ProcessMarker("01RUN\($0)") }
         #expect(Set(marks).count == marks.count)
         #expect(ProcessMarker("01RUN7") == marks[7])

@@ -117,7 +117,7 @@ final class SpawnTests: Sendable {
         #expect(try await run(command).text(.out) == "NoNewPrivs:\t1\n")
     }
 
-    @Test func `a child ends with the thread that started it, if it is to`() async throws {
+    @Test func `a child dies with the thread that started it, if that is requested`() async throws {
         for (endsWithItsStarter, exit) in [(true, ChildExit.signal(SIGKILL)), (false, nil)] {
             let starter = EventLoop(name: "starter")
             let watch = Watch()

@@ -58,7 +58,7 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(row.text(0) == nil && row.integer(1) == nil && row.integer(77) == nil)
     }
 
-    @Test(.tags(.integration)) func `writes rows of a type of the server's`() throws {
+    @Test(.tags(.integration)) func `writes rows as an array of a composite type`() throws {
         let connection = try connect()
         let make = [
             Step.once("CREATE TEMPORARY TABLE pairs(name text, number int8, data bytea)"),

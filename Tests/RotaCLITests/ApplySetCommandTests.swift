@@ -48,7 +48,7 @@ import Vocabulary
         #expect(fake.errors.contains("set is ignored; to apply it, use rota apply -f jobs.yaml"))
     }
 
-    @Test func `narrows an export, which keeps the marks`() async {
+    @Test func `filters an export, which keeps the set field`() async {
         let objects = [#""a","set":"shop""#, #""b","set":"bank""#, #""c""#]
             .map { #"{"name":\#($0),"spec":{"limit":1}}"# }
         let page = Canned.json(Canned.list(objects.joined(separator: ",")))

@@ -70,7 +70,7 @@ import Vocabulary
         #expect(parts.count == 4 && parts.joined().count == 5_000)
     }
 
-    @Test func `are split by the jobs that their followers make a store write again`() {
+    @Test func `are split so that the parent jobs that each part rewrites count toward its size`() {
         let leaders = (1...6).map { job("a\($0)", bytes: 200_000) }
         let followers = (1...6).map { job("z\($0)", after: "a\($0)") }
         for part in ApplySize.batches(of: leaders + followers) {

@@ -158,7 +158,7 @@ import Vocabulary
         #expect(await user("root", "--user", "0") == [nil, nil])
     }
 
-    @Test func `policies and places of the import are those of its jobs`() async throws {
+    @Test func `the import's policy and placement options apply to its jobs`() async throws {
         let fake = system("0 4 * * * /opt/a\n")
         await fake.rota(
             line: "job import crontab --plan -o jsonl --prefix web1/ --on-node web1 --on-tag a=b "

@@ -78,7 +78,7 @@ import Vocabulary
         #expect(await !usesDevCluster([], fake(), isRunning: false))
     }
 
-    @Test func `is not what a shell is set to, and wins over that once it is named`() async {
+    @Test func `is overridden by ROTA_URL, unless it is selected by name`() async {
         let variables = ["ROTA_URL": "http://m1:8470", "ROTA_TOKEN": "secret"]
         #expect(await !usesDevCluster([], fake(variables)))
         #expect(await usesDevCluster(["--context", "rota-dev"], fake(variables)))

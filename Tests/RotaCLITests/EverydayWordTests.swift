@@ -30,7 +30,7 @@ import Vocabulary
             ("13pm", nil), ("next monday", nil),
         ] as [(String, String?)]
     )
-    func `is a time, on a Monday at ten`(text: String, expected: String?) throws {
+    func `is parsed as a time relative to now`(text: String, expected: String?) throws {
         let now = try #require(Instant(rfc3339: "2027-01-04T10:00:00Z"))
         let reader = TimeReader(now: now, zone: "UTC", zones: ZoneCatalog { _ in nil })
         #expect(

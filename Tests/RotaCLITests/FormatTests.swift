@@ -173,7 +173,7 @@ import Vocabulary
         }
     }
 
-    @Test func `names are a kind and a name a line`() async throws {
+    @Test func `-o name prints one kind/name per line`() async throws {
         let outputs = await outputs("name")
         let kinds: Set = ["cluster", "job", "run", "node", "key", "calendar", "context"]
         for (line, output) in outputs {

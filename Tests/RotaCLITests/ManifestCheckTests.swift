@@ -56,7 +56,7 @@ import Vocabulary
             "/good/a.yaml: job/a: spec: this refers to pool/db, "
         ),
     ])
-    func `refuses to prune what a master would not`(words: String, fault: String) async {
+    func `refuses a prune that a master would refuse`(words: String, fault: String) async {
         #expect(await fake.rota(line: "apply --check -f \(words)") == .failed)
         #expect(fake.output.hasPrefix("✕ \(fault)"), "\(fake.output)")
         #expect(fake.output.split(separator: "\n").count == 1)

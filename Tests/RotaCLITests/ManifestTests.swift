@@ -42,7 +42,7 @@ import Testing
         #expect(fake.errors.contains("standard input has no manifest"), "\(fake.errors)")
     }
 
-    @Test func `without prune it is an error, too, and no difference`() async {
+    @Test func `an empty file is an error without --prune too, and is not a diff`() async {
         let fake = fake("# later\n")
         #expect(await fake.rota("apply", "-f", "/empty.yaml") == .failed)
         #expect(!fake.errors.contains("--prune"))

@@ -3,7 +3,7 @@ import RotaCLI
 import TestSupport
 import Testing
 
-@Suite struct `A command that the product names` {
+@Suite struct `A command that is mentioned in Rota's messages` {
     /// What follows "rota" in labels of keys and hashes, and in sentences about the program.
     private let noCommands = [
         "gossip packets", "gossip streams", "invitation", "ring", "store", "vault",

@@ -159,7 +159,7 @@ import Vocabulary
         #expect(fake.output.hasSuffix("job/etl: 2 starts cancelled\n"))
     }
 
-    @Test func `a list that ends before its beginning says why`() async throws {
+    @Test func `a list says so if retention has removed older runs`() async throws {
         let list = #"{"items":[],"next":null,"trimmed_by":"keep.runs=100"}"#
         let fake = script(["GET /v1/runs": [Canned.json(list)]])
         #expect(await fake.rota("run", "list", "--job", "often", "--state", "failed") == .done)

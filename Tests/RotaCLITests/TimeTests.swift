@@ -131,7 +131,7 @@ import Vocabulary
         "job pause etl --for 1h --until 06:00", "silence add etl --for 1h --until 06:00",
         "silence add etl --until yesterday", "incident ack etl --until today",
     ])
-    func `ends a term only once, and not in the past`(line: String) async {
+    func `is refused as an end time if it is past or combined with --for`(line: String) async {
         let fake = FakeSystem()
         #expect(await fake.rota(line: line) == .usage)
         #expect(fake.calls.isEmpty)

@@ -11,7 +11,7 @@ import Testing
             (11, 10, true, true), (14, 10, false, true), (31, 31, false, true),
         ] as [(Int, Int?, Bool, Bool)]
     )
-    func `asks first after a stall`(now: Int, resumed: Int?, isUnanswered: Bool, isLost: Bool) {
+    func `defers expiry after a stall`(now: Int, resumed: Int?, isUnanswered: Bool, isLost: Bool) {
         let lease = Lease(start: .now, length: .seconds(5), isUnanswered: isUnanswered)
         let resumedAt = resumed.map { lease.start + .seconds($0) }
         #expect(lease.isLost(at: lease.start + .seconds(now), resumedAt: resumedAt) == isLost)

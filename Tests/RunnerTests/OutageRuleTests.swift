@@ -15,8 +15,7 @@ import Vocabulary
     ]
 
     @Test(arguments: table)
-    func `is ended in time for its successor`(successor: Int, grace: Int, clockStep: Int, end: Int)
-    {
+    func `ends before its successor is due`(successor: Int, grace: Int, clockStep: Int, end: Int) {
         func elapsed(_ seconds: Int) -> MonotonicInstant { .init(sinceBoot: .seconds(seconds)) }
         let key = RunKey(job: UID("j"), scheduledTime: start)
         var order = RunOrder(

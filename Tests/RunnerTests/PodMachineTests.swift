@@ -91,7 +91,7 @@ private func recorded(_ name: String) throws -> [Value] {
         ("no-image", "ErrImageNeverPull"), ("no-secret", "not found"),
         ("no-room", "Insufficient cpu"),
     ])
-    func `waits in vain only until it can start no more`(name: String, words: String) throws {
+    func `fails with the reason if it cannot start in time`(name: String, words: String) throws {
         let pods = try recorded(name)
         let waiting = pods.prefix { !PodState($0).isDeleted }
         var run = Transcript()
@@ -141,14 +141,14 @@ private func recorded(_ name: String) throws -> [Value] {
     }
 
     @Test(arguments: [0, 1], [false, true])
-    func `is given up in silence only if it cannot start`(seen: Int, wasSent: Bool) throws {
+    func `is abandoned without a reply only if no request left`(seen: Int, wasSent: Bool) throws {
         var run = Transcript()
         run.see(try recorded("good").prefix(seen))
         for _ in 1...3 { run.hear(wasSent ? .unanswered("away") : .deferred("away"), after: 999) }
         #expect((run.ending == nil) == wasSent && run.machine.mayHaveStarted == wasSent)
     }
 
-    @Test func `is not stopped on the word of an outdated copy`() throws {
+    @Test func `is not stopped based on an outdated copy of its state`() throws {
         let pods = try recorded("killed")
         var run = Transcript()
         run.see(pods[...3])
@@ -243,7 +243,7 @@ private func recorded(_ name: String) throws -> [Value] {
     }
 
     @Test(arguments: ["killed", "no-room"], [false, true])
-    func `is handed on once if its kill is refused`(name: String, isAdopted: Bool) throws {
+    func `is handed over once if its kill is refused`(name: String, isAdopted: Bool) throws {
         let pod = try #require(
             try recorded(name).last { PodState($0).deadline == nil && !PodState($0).isDeleted }
         )
@@ -293,7 +293,7 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(PodResponse(status: 200, body: .null) == .unanswered("HTTP 200"))
     }
 
-    @Test func `knows which refusals may pass`() throws {
+    @Test func `distinguishes temporary API errors from permanent ones`() throws {
         let meanings = try recorded("refusals").map { refusal in
             let answer = PodResponse(
                 status: refusal.count("status") ?? 0,
@@ -318,7 +318,7 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.ending == .disrupted(.code(0), why))
     }
 
-    @Test func `is told by an event what its state does not say`() throws {
+    @Test func `takes the reason for a wait from an event if its state has none`() throws {
         let pod = try #require(try recorded("no-volume").first { PodState($0).waitsWithoutReason })
         let event = try #require(try recorded("warning").first)
         var run = Transcript(isAdopted: true)

@@ -115,7 +115,7 @@ import Vocabulary
         #expect(answers(to: [autoscaler: "true", karpenter: "false"]) == ["true", "false"])
     }
 
-    @Test func `carries the terms by which it is judged`() throws {
+    @Test func `stores its success codes and time limits in the Pod's manifest`() throws {
         var task = PodTask(anyOf: PodSite.defaultName)
         task.successCodes = [3]
         task.startWithin = .seconds(7_200)

@@ -199,7 +199,7 @@ struct RunManagerTests {
         return order
     }
 
-    @Test func `a lost session ends every run as lost, and gives later ones back`() async throws {
+    @Test func `a lost session ends every run as lost, and returns later orders`() async throws {
         let orders = try await [begunOrder(), begunOrder(), begunOrder()]
         await fixture.manager.rely(on: nil)
         for order in orders {

@@ -69,7 +69,7 @@ private final class Provider: Sendable {
         #expect(bot.bodies.map { $0.text("chat_id") } == ["-7", "-1007"])
     }
 
-    @Test func `follows it only once`() async throws {
+    @Test func `follows a Telegram group's change of id only once`() async throws {
         let bot = try Provider { _ in (400, Self.moved) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
         #expect(try await MessageDelivery(to: "-7", by: spec).tried().outcome == .refused)

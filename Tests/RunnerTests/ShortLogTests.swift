@@ -49,7 +49,7 @@ import Vocabulary
         )
     }
 
-    @Test func `counts as a failure's unless a timer has a retry left`() {
+    @Test func `is kept as a failure log if the run failed, unless a timer has a retry left`() {
         let timer = Cause.timer(TimerKey("a"))
         // Each run is a second attempt, and so the last one unless the job has two retries.
         let cases: [(Cause, RunState, retries: Int, RetryAdvice?, isFailure: Bool)] = [

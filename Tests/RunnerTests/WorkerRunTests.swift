@@ -79,7 +79,7 @@ import Workers
         ("{{ time_zone }} {{open}}job}} {{", "America/St_Johns {{job}} {{"),
         ("{{open}}job}} {{timer}} {{secret.S}}", "{{job}} {{timer}} {{secret.S}}"),
     ])
-    func `is offered with known names filled, and others kept`(text: String, filled: String) {
+    func `is offered with known placeholders filled, others kept`(text: String, filled: String) {
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(text)
         var order = RunOrder.order(.worker(task))

@@ -324,7 +324,7 @@ import Vocabulary
         #expect(node.at(3.1, .cursors(answer)).hasPrefix("read \(old[5].uid) \(old[2].uid);"))
     }
 
-    @Test func `no shard is called settled while one of its jobs is unread`() {
+    @Test func `a shard is not reported as settled until the cursors of all its jobs are read`() {
         var settings = SchedulerSettings()
         (settings.readBatch, settings.readLimit) = (1, 1)
         var node = Transcript.node(settings: settings)
@@ -344,7 +344,7 @@ import Vocabulary
         #expect(line.contains("settle 10"))
     }
 
-    @Test func `jobs with the same outline share their plan, and those with H their settings`() {
+    @Test func `jobs with the same outline share one plan, even with H in their schedule`() {
         var node = Transcript.node()
         let jobs = (0..<3_000).map { number in
             Transcript.entry(uid(number).text) { $0.spec.schedule = "H * * * *" }

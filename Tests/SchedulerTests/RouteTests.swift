@@ -80,7 +80,7 @@ import Vocabulary
 
     // MARK: Passing
 
-    @Test func `without a slot passes at once`() {
+    @Test func `without a free slot passes a due job to the others at once`() {
         var full = node(0, slots: 0, entry())
         #expect(full.at(10, .deadlineReached) == "pass 10; wake 11")
         // Once is enough.

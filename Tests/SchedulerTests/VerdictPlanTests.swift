@@ -101,7 +101,7 @@ func skip(
         #expect(late.skips.map(\.reason) == [.misfire])
     }
 
-    @Test func `latest catches up once, for the newest missed`() throws {
+    @Test func `misfire latest catches up once, for the newest missed time`() throws {
         let plan = try plan(job(every: 600), from: seconds(-400), at: seconds(2_100))
         #expect(plan.runs == [Run(seconds(2_000), .catchUp)])
         #expect(plan.skips == [skip(-400, 1_400, 3, .misfire)])
@@ -121,7 +121,7 @@ func skip(
         #expect(plan.skips == [skip(0, 14, 14, .misfire)])
     }
 
-    @Test func `skip skips what is missed and runs what is on time`() throws {
+    @Test func `misfire skip skips missed times and runs the one that is on time`() throws {
         let job = job(every: 60) { $0.spec.misfire = .skip }
         let plan = try plan(job, from: seconds(-40), at: seconds(330))
         #expect(plan.runs == [Run(seconds(320), .schedule)])

@@ -63,14 +63,14 @@ import Vocabulary
         #expect(claims(members, groups: path + ".more").groups == nil)
     }
 
-    @Test func `tell groups that were left out from none`() {
+    @Test func `distinguish omitted groups from having no groups`() {
         #expect(claims(["_claim_names": ["groups": "src1"]]).hasTooManyGroups)
         #expect(claims(["hasgroups": true]).hasTooManyGroups)
         #expect(!claims([:]).hasTooManyGroups)
         #expect(!claims(["_claim_names": ["groups": "src1"]], groups: "roles").hasTooManyGroups)
     }
 
-    @Test func `are told in lines that the audit log keeps whole`() {
+    @Test func `are summarized in sanitized lines that fit in the audit log`() {
         let groups = (0..<300).map { "\($0)" + String(repeating: "x", count: 1_000) }
         let details = claims(["groups": .of(groups), "odd\u{1B}[2J": 1]).details
         #expect(details.count < 50 && details.allSatisfy { $0.count <= 500 && $0 == $0.sanitized })

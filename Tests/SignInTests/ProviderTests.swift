@@ -9,7 +9,7 @@ import Vocabulary
 @testable import SignIn
 
 /// `make test-system` goes the whole way with a real provider.
-@Suite struct `A provider's word` {
+@Suite struct `An identity provider's response` {
     private let flow = OpenIDFlow(callback: "https://rota.example/sso/callback")
 
     private func provider(issuer: String = "https://id.example") throws -> OpenIDProvider? {
@@ -46,7 +46,7 @@ import Vocabulary
             ["exp": "1"], ["aud": ["rota", "other"], "azp": "other"],
         ] as [[String: Value]]
     )
-    func `counts only if it is for this sign-in`(wrong: [String: Value]) throws {
+    func `is accepted only if it is valid for this sign-in`(wrong: [String: Value]) throws {
         #expect(try read(right) == right)
         #expect(throws: Problem.self) { try read(right.with(wrong)) }
     }
@@ -56,7 +56,7 @@ import Vocabulary
             ["exp": .number(0.5)], ["aud": ["rota"]], ["aud": ["rota", "other"], "azp": "rota"],
         ] as [[String: Value]]
     )
-    func `counts in each form that the standards allow`(form: [String: Value]) throws {
+    func `is accepted in each form that the standards allow`(form: [String: Value]) throws {
         #expect(try read(right.with(form)) == right.with(form))
     }
 
@@ -69,7 +69,7 @@ import Vocabulary
     @Test(arguments: [
         "http://id.example", "http://127.0.0.1.example", "http://localhost:1@id.example",
     ])
-    func `is not asked for in the clear`(issuer: String) {
+    func `is never requested from a remote issuer over plain HTTP`(issuer: String) {
         #expect(throws: (any Error).self) { try provider(issuer: issuer) }
     }
 

@@ -19,11 +19,11 @@ import Testing
         self.found = found
     }
 
-    @Test func `are drawn for every module there is`() {
+    @Test func `list exactly the modules that exist`() {
         #expect(Set(drawn.keys) == Set(found.keys))
     }
 
-    @Test func `are only ever looked down from`() throws {
+    @Test func `allow imports only from lower layers`() throws {
         for (name, imports) in found {
             let module = try #require(drawn[name], "\(name)")
             for other in imports {
@@ -53,7 +53,7 @@ import Testing
         #expect(below.intersection(["CSQLite", "CPostgres", "CODBC", "CCurl"]) == [])
     }
 
-    @Test func `lead to the back ends only from those who open a store`() {
+    @Test func `let only StoreOpening import the store back ends`() {
         let backEnds: Set = ["EtcdStore", "PostgresStore", "SQLiteStore"]
         let openers = found.filter { !$0.value.isDisjoint(with: backEnds) }.keys
         #expect(Set(openers) == ["StoreOpening"])
@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test func `stand in order, the highest first`() throws {
+    @Test func `are listed from highest to lowest in ARCHITECTURE.md`() throws {
         // Text between two tables begins a new one.
         let tables = try SourceTree.text("ARCHITECTURE.md").split(separator: "\n\n")
         for table in tables {
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func `show each C library to one module`() {
+    @Test func `let exactly one module import each C library`() {
         for shim in Self.shims {
             let users = found.filter { $0.value.contains(shim) }.keys.sorted()
             #expect(users.count == 1, "\(shim): \(users)")

@@ -33,7 +33,7 @@ import Testing
         }
     }
 
-    @Test func `that returns in silence is found, and a closure that does is not`() {
+    @Test func `that returns without recording an issue is detected, but not a closure's return`() {
         let file = sample(
             """
             @Test func `a sample`() {
@@ -57,7 +57,7 @@ import Testing
         #expect(file.functionTexts.flatMap(\.silentReturns) == [2, 4, 6])
     }
 
-    @Test func `that expects nothing is found, and one whose helper does is not`() {
+    @Test func `without an expectation is detected, unless a helper has one`() {
         let file = sample(
             """
             @Test func `only sends`() async {

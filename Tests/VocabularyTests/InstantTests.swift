@@ -31,7 +31,7 @@ import Vocabulary
         )
     }
 
-    @Test func `count days as the calendar does, four hundred years long`() {
+    @Test func `convert days to dates and back over four hundred years`() {
         var date = CivilDate(daysSinceEpoch: -1)
         for day in Int64(0)..<146_100 {
             let next = CivilDate(daysSinceEpoch: day)

@@ -32,7 +32,7 @@ import Vocabulary
         ("../{{parameters.id}}", "7", "../7"), ("a?to=/{{parameters.id}}", "..", "a?to=/.."),
         ("a?to={{parameters.id}}", "", "a?to="), ("a{{parameters.id}}//b/", "", "a//b/"),
     ])
-    func `is otherwise only encoded`(path: String, value: String, filled: String) {
+    func `is otherwise only percent-encoded`(path: String, value: String, filled: String) {
         #expect(url("https://api.example/" + path, value) == "https://api.example/" + filled)
     }
 
@@ -56,7 +56,7 @@ import Vocabulary
         )
     }
 
-    @Test func `asks for the value of the name behind it`() throws {
+    @Test func `depends on the value of the name after the prefix`() throws {
         let template = try TaskTemplate("{{json.after.load.rows}}{{json.secret.S}}{{json.node}}")
         #expect(template.names == ["after.load.rows", "node"])
         #expect(template.inputs == ["after.load.rows"])

@@ -1,7 +1,7 @@
 import Testing
 import Vocabulary
 
-@Suite struct `The number that a uid is` {
+@Suite struct `The numeric form of a uid` {
     @Test func `is hashed as its text is`() {
         var random = SeededGenerator(seed: 1)
         var all = [UIDBits(high: 0, low: .max), UIDBits(high: 0x0123_4567_89AB_CDEF, low: 9)]

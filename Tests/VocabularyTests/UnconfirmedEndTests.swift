@@ -55,7 +55,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is over when it is lost and its handler has stopped`() {
+    @Test func `is confirmed for a lost run once its handler has stopped`() {
         let task = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
         let reason = "the runner of its node was ended"
         #expect(doubt(.lost, reason, task) == .handlerSilent)

@@ -14,7 +14,7 @@ import Vocabulary
     @Test(arguments: [
         "$dirs", "$my_dir", "${dir2}", "--dir /tmp", "$(dir -l)", "$((1)) dir", "$", "$(", "${", "",
     ])
-    func `are whole names behind a dollar`(text: String) {
+    func `do not match a longer name, or a lowercase word without a dollar sign`(text: String) {
         #expect(!VariableUses(in: text).contains("dir"))
     }
 
@@ -31,7 +31,7 @@ import Vocabulary
         "test -d /x ||\n# else\nA=/x\nrm $A", "test -d /x && \\\n A=/x\nrm $A",
         "case $1 in\na)\nA=/x\n;;\nb)\nrm $A\n;;\nesac", "case $1 in a)\nA=/x;;\nesac\nrm $A",
     ])
-    func `are needed where an assignment does not reach`(script: String) {
+    func `are required if an assignment is conditional or out of scope`(script: String) {
         #expect(VariableUses(in: script).needed.contains("A"))
     }
 
@@ -42,7 +42,7 @@ import Vocabulary
         "echo \"a << b (\"\nA=$((1 << 2))\nrm $A",
         "A=$(ls | wc -l)\nrm $A", "read A <<< x\nrm $A",
     ])
-    func `are not needed where it does`(script: String) {
+    func `are not required if an assignment in scope comes first`(script: String) {
         #expect(!VariableUses(in: script).needed.contains("A"))
     }
 

@@ -60,8 +60,7 @@ import Workers
         #expect(own.end?.state == .failed)
     }
 
-    @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
-    {
+    @Test func `a revoked lease is not extended, but still accepts the final result`() throws {
         var lease = WorkerLease(app: app, fence: FencingToken(1), at: time(0))
         #expect(try sendReport("started", to: &lease, at: 1_000).response == ["go": true])
         lease.revoke()

@@ -60,7 +60,7 @@ import Workers
         }
     }
 
-    @Test mutating func `go to another worker after 5 s, and the first is too late`() throws {
+    @Test mutating func `go to another worker after 5 s, and expire for the first`() throws {
         let first = try poll("a", free: 2)
         machine.open(first, as: 1, at: at(0))
         machine.open(try poll("b"), as: 2, at: at(0))

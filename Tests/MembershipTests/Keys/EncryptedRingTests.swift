@@ -23,7 +23,7 @@ import Vocabulary
         #expect(ring.labels.map(\.author) == ["ada"] && ring.labels.map(\.fingerprint) == ["f"])
     }
 
-    @Test func `loses only the keys and letters that cannot be read`() throws {
+    @Test func `drops only the keys and per-member entries that cannot be read`() throws {
         let odd = #"""
             {"cluster":"c","keys":[{"id":256},{"id":1},3],"letters":{"n1":{"box":"AQI="}},\#
             "more":1,"sealed":"AwQ=","use":1,"version":7}

@@ -310,7 +310,7 @@ import Vocabulary
     }
 
     @Test(arguments: RequiredOutcome.allCases, RequiredOutcome.allCases)
-    func `a job that would start after a loss is a successor`(
+    func `the runner is told if a follower would start after the run is lost`(
         second: RequiredOutcome,
         third: RequiredOutcome
     ) throws {

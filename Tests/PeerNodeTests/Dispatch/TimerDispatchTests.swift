@@ -36,7 +36,7 @@ import Vocabulary
         #expect(node.started.count == 1)
     }
 
-    @Test func `claims nothing while none is due, and asks nothing without such a job`() throws {
+    @Test func `claims nothing while none is due, and does not poll without timer jobs`() throws {
         var node = try TimerNode()
         try node.set(100, in: .seconds(600))
         try node.wait(.seconds(60))

@@ -80,7 +80,7 @@ import Vocabulary
         #expect(told == [])
     }
 
-    @Test func `of an open run is its takeover, its kill or its timeout`() {
+    @Test func `of an open run is a pending takeover, kill or timeout`() {
         let id = fixture.run(.open).id
         let table:
             [(
