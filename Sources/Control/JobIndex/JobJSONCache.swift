@@ -36,6 +36,7 @@ package final class JobJSONCache: Sendable {
     }
 
     private static let limit = 2_000
+    private static let lifetime = Duration.seconds(5)
     /// The spec fields that keep a job from being cached.
     private static let uncacheableFields = [
         ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue,
@@ -64,7 +65,7 @@ package final class JobJSONCache: Sendable {
         at now: Instant
     ) {
         let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
-        let end = ends.compactMap(\.self).reduce(now + .seconds(5), min)
+        let end = ends.compactMap(\.self).reduce(now + Self.lifetime, min)
         let isCacheable = Self.uncacheableFields.allSatisfy { view.spec.value[$0] == nil }
         guard isCacheable, now < end, bytes.count < Self.entryBytes else { return }
         texts.withLock { texts in

@@ -23,6 +23,9 @@ package actor LastRuns {
         }
     }
 
+    private static let jobsAtOnce = 500
+    private static let batchesAtOnce = 1_000
+
     private let store: any LeaseStore
     /// The last ended run of each known job; `nil` if it has none.
     private var runs: [UID: Run?] = [:]
@@ -52,7 +55,7 @@ package actor LastRuns {
                 runs[$0].map { $0?.claimed.isAhead(of: now) == true } ?? true
             }
         }
-        for batch in unknown.slices(ofAtMost: 500) {
+        for batch in unknown.slices(ofAtMost: Self.jobsAtOnce) {
             let found = try await store.recentRuns(of: Array(batch), count: 1, at: now).runs
             for job in batch {
                 if let run = found[job]?.first(where: { !$0.state.isOpen }) {
@@ -87,8 +90,7 @@ package actor LastRuns {
     }
 
     private func lastSuccess(of job: UID, at now: Instant) async throws(StoreError) -> Instant? {
-        var filter = RunFilter()
-        (filter.job, filter.limit, filter.before) = (job, 1, .bound(after: now))
+        var filter = RunFilter.matching(job: job, before: .bound(after: now), limit: 1)
         filter.states = Set(RunState.allCases.filter(\.isSuccessful))
         var incomplete: Set<Instant> = []
         while case let found = try await store.runs(filter), let oldest = found.last {
@@ -127,7 +129,8 @@ package actor LastRuns {
 
     /// Applies the runs that ended since `position`, or clears the cache if those events are gone.
     private func applyEvents() async throws(StoreError) {
-        while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
+        let limit = Self.batchesAtOnce
+        while let seen = position, let batches = try await store.events(after: seen, limit: limit) {
             for case .ended(let run, _) in batches.flatMap(\.events) {
                 noteSuccess(after: run)
                 if run.cause.isShard {
@@ -137,7 +140,7 @@ package actor LastRuns {
                 }
             }
             position = batches.last?.position ?? seen
-            if batches.count < 1_000 { return }
+            if batches.count < limit { return }
         }
         (position, runs, successes) = (try await store.eventHead(), [:], [:])
     }

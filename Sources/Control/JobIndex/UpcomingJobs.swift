@@ -15,6 +15,9 @@ package import Vocabulary
 /// step per result row. This work stops at the caller's deadline: the rest is left to the next
 /// query, and the result is marked as incomplete.
 package actor UpcomingJobs {
+    /// How long a query that needs a complete index waits for it.
+    private static let timeout = Duration.seconds(10)
+
     private let feed: ChangeFeed
     private let replica: Replica
     private let schedules: JobSchedules
@@ -63,7 +66,7 @@ package actor UpcomingJobs {
         at now: Instant
     ) async throws -> [[String: JobSummary]] {
         let isWanted = { (name: String) in tenant.isNil(or: name) }
-        let deadline = SystemClock.monotonic + .seconds(10)
+        let deadline = SystemClock.monotonic + Self.timeout
         guard await update(refreshing: { withNext && isWanted($0) }, at: now, until: deadline)
         else {
             throw Problems.search.stillReadingList()
@@ -78,7 +81,7 @@ package actor UpcomingJobs {
         _ jobs: [JobSummary],
         at now: Instant
     ) async throws -> [JobSummary] {
-        let deadline = SystemClock.monotonic + .seconds(10)
+        let deadline = SystemClock.monotonic + Self.timeout
         guard await update(refreshing: { _ in false }, and: jobs, at: now, until: deadline) else {
             throw Problems.search.stillReadingList()
         }

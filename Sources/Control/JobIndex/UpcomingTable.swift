@@ -19,7 +19,7 @@ package struct UpcomingTable: Sendable {
         /// The next due time; `nil` if none is known.
         var due: Instant?
         var hasCalendar: Bool
-        /// The index of the job's requirements in the table's `terms`.
+        /// The index of the job's requirements in the table's `terms`; -1 if they are unknown.
         var terms: Int32 = 0
     }
 
@@ -42,6 +42,9 @@ package struct UpcomingTable: Sendable {
 
     /// How many jobs there are, those that are never due included.
     package var count: Int { indexes.count }
+
+    /// The size of `heap` or `terms` beyond which its stale entries are removed.
+    private var compactionThreshold: Int { 2 * slots.count + 64 }
 
     /// Adds or updates a job; `terms` is what it requires of nodes, or `nil` if unknown.
     mutating func put(
@@ -99,7 +102,7 @@ package struct UpcomingTable: Sendable {
     /// Returns the index of `wanted` in `terms`, adding it if it is new.
     private mutating func number(of wanted: JobRequirements) -> Int32 {
         if let known = termIndexes[wanted] { return known }
-        if terms.count > 2 * slots.count + 64 { pruneTerms() }
+        if terms.count > compactionThreshold { pruneTerms() }
         let position = Int32(terms.count)
         terms.append(wanted)
         termIndexes[wanted] = position
@@ -190,7 +193,7 @@ package struct UpcomingTable: Sendable {
 
 extension UpcomingTable {
     private mutating func compactIfNeeded() {
-        guard heap.count > 2 * slots.count + 64 else { return }
+        guard heap.count > compactionThreshold else { return }
         // A sorted array is a valid heap.
         heap = slots.enumerated().compactMap { index, slot in
             slot.due.map { Entry(due: $0, slot: Int32(index)) }

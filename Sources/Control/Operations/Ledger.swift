@@ -8,6 +8,9 @@ internal import Platform
 
 /// Reads and writes JSON in the ledger; an entry that is not JSON is ignored and reported.
 package struct Ledger: Sendable {
+    /// The most attempts of a change that conflicts with others.
+    private static let attemptLimit = 20
+
     private let store: any LeaseStore
 
     package init(_ store: any LeaseStore) { self.store = store }
@@ -56,7 +59,7 @@ package struct Ledger: Sendable {
     package static func retrying<Answer>(
         _ change: () async throws -> Answer
     ) async throws -> Answer {
-        for attempt in 1..<20 {
+        for attempt in 1..<attemptLimit {
             do { return try await change() } catch {
                 guard error.problem == .concurrentChange else { throw error }
                 await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))

@@ -21,6 +21,17 @@ extension OperationService {
     /// The users and their credentials.
     package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
 
+    // The services that other services use; `Operations` has the rest.
+    package var backfills: BackfillService { BackfillService(editor: editor) }
+    package var calendars: CalendarService { CalendarService(editor: editor) }
+    package var jobs: JobService { JobService(editor: editor) }
+    package var manifests: ManifestService { ManifestService(editor: editor) }
+    package var pauses: PauseService { PauseService(editor: editor) }
+    package var payloadForms: PayloadForms { PayloadForms(editor: editor) }
+    package var renames: RenameService { RenameService(editor: editor) }
+    package var runs: RunService { RunService(editor: editor) }
+    package var tenants: TenantService { TenantService(editor: editor) }
+
     /// The audit log's entry for what `caller` does now, in their tenant.
     func audit(
         _ action: String,

@@ -52,26 +52,18 @@ package struct Operations: OperationService {
 
     package var apps: AppService { AppService(editor: editor, rejections: rejections) }
     package var auditLog: AuditService { AuditService(editor: editor) }
-    package var backfills: BackfillService { BackfillService(editor: editor) }
     package var backups: BackupService { BackupService(editor: editor) }
-    package var calendars: CalendarService { CalendarService(editor: editor) }
     package var drains: DrainService { DrainService(editor: editor) }
     package var edits: EditService { EditService(editor: editor) }
     package var holds: HoldService { HoldService(editor: editor) }
     package var foreignJobs: ForeignJobService { ForeignJobService(editor: editor) }
-    package var jobs: JobService { JobService(editor: editor) }
-    package var manifests: ManifestService { ManifestService(editor: editor) }
     package var messages: MessageService { MessageService(editor: editor) }
-    package var pauses: PauseService { PauseService(editor: editor) }
     package var pings: PingService { PingService(editor: editor) }
     package var rejections: RejectionService {
         RejectionService(editor: editor, rejectionTally: rejectionTally)
     }
-    package var renames: RenameService { RenameService(editor: editor) }
     package var repairs: RepairService { RepairService(editor: editor) }
-    package var runs: RunService { RunService(editor: editor) }
     package var secrets: SecretService { SecretService(editor: editor) }
-    package var tenants: TenantService { TenantService(editor: editor) }
     package var timers: TimerService {
         TimerService(
             editor: editor,

@@ -19,9 +19,11 @@ struct AttemptThrottle {
     }
 
     private static let failureLifetime = Duration.seconds(3_600)
+    /// The number of entries up to which expired ones are never removed.
+    private static let unprunedLimit = 1_000
 
     private var failures: [Key: (count: Int, last: MonotonicInstant)] = [:]
-    private var pruneThreshold = 1_000
+    private var pruneThreshold = unprunedLimit
 
     private func keys(_ name: String, _ address: String) -> [Key] {
         let name = String(name.unicodeScalars.prefix(100))
@@ -37,7 +39,7 @@ struct AttemptThrottle {
     ) -> Duration? {
         if failures.count > pruneThreshold {
             failures = failures.filter { $1.last.duration(to: now) < Self.failureLifetime }
-            pruneThreshold = 1_000 + 2 * failures.count
+            pruneThreshold = Self.unprunedLimit + 2 * failures.count
         }
         var wait = Duration.zero
         for key in keys(name, address) {

@@ -39,15 +39,12 @@ struct LoginRoutes: Sendable {
         let http = request.call.request
         try sessions.operations.editor.requirePersonalTokens()
         try sessions.admitLogin(from: http.peer)
-        let (code, secret, expires) = try await sessions.accounts.beginLogin(
-            request.body.name,
-            from: http.peer
-        )
+        let login = try await sessions.accounts.beginLogin(request.body.name, from: http.peer)
         return LoginView { view in
-            (view.proof.code, view.proof.secret) = (code.description, secret.text)
-            (view.link, view.expires) = (
-                sessions.site.url(for: http) + Self.path(for: code), expires
-            )
+            view.proof.code = login.code.description
+            view.proof.secret = login.secret.text
+            view.link = sessions.site.url(for: http) + Self.path(for: login.code)
+            view.expires = login.expires
         }
     }
 
@@ -63,11 +60,8 @@ struct LoginRoutes: Sendable {
         return try await sessions.throttled("CODE " + user.name, request) {
             guard let code = LoginCode(typed) else { throw Problems.people.loginEnded() }
             guard request.method == "POST", request.form[Page.approvalField] != nil else {
-                return page.approval(
-                    of: try await sessions.accounts.pendingLogin(code),
-                    code,
-                    as: user.name
-                )
+                let login = try await sessions.accounts.pendingLogin(code)
+                return page.approval(of: login, code, as: user.name)
             }
             try request.requireSameOrigin(orNone: false)
             let source = sessions.source(user.name, request, via: "browser")

@@ -62,11 +62,9 @@ package struct OpenIDProvider: Sendable {
             clientSecret = FileSetting(secret, path: path)
         }
         for text in invocation.texts("oidc-role") {
-            guard
-                let (_, group, word, tenant, app) = text.wholeMatch(
-                    of: /(.+)=([a-z]+)@([^=@:]+)(?::([^=@:]+))?/
-                )?
-                .output, let role = Role(word: String(word)),
+            let form = /(.+)=([a-z]+)@([^=@:]+)(?::([^=@:]+))?/
+            guard let (_, group, word, tenant, app) = text.wholeMatch(of: form)?.output,
+                let role = Role(word: String(word)),
                 tenant == "*"
                     ? app == nil
                     : [tenant, app ?? tenant].allSatisfy({ ObjectKey.isValid(name: String($0)) })

@@ -11,6 +11,7 @@ internal import Vocabulary
 struct PageRoutes: Sendable {
     /// Holds the secret of a single sign-on while the browser is at the provider.
     private static let flowCookie = "__Host-rota-sso"
+    private static let flowLifetime = Duration.seconds(600)
 
     let sessions: Sessions
 
@@ -64,12 +65,8 @@ struct PageRoutes: Sendable {
         let flow = OpenIDFlow(callback: callback(page))
         let reply = HTTPResponse.redirect(to: try await provider().authorizationURL(for: flow))
         let login = page.request.parameter("login").map { "~" + (LoginCode($0)?.description ?? "") }
-        return reply.setting(
-            Self.flowCookie,
-            to: flow.secret + (login ?? ""),
-            for: .seconds(600),
-            sameSite: "Lax"
-        )
+        let value = flow.secret + (login ?? "")
+        return reply.setting(Self.flowCookie, to: value, for: Self.flowLifetime, sameSite: "Lax")
     }
 
     private func handleCallback(_ page: Page) async throws -> HTTPResponse {
@@ -85,11 +82,8 @@ struct PageRoutes: Sendable {
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
         let login = flowParts(page.request).dropFirst().first
         let next = login.map { LoginRoutes.path(for: LoginCode($0)) } ?? "/"
-        let reply = sessions.settingCookie(
-            secret,
-            in: page.redirectPage(to: next),
-            to: page.request
-        )
+        let forwarding = page.redirectPage(to: next)
+        let reply = sessions.settingCookie(secret, in: forwarding, to: page.request)
         return reply.setting(Self.flowCookie, to: "", for: .zero)
     }
 

@@ -53,9 +53,8 @@ struct SessionRoutes: Sendable {
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
         let caller = try await view(principal, in: principal.defaultTenant)
-        return .other(
-            sessions.settingCookie(secret, in: .json(caller.value, status: 201), to: http)
-        )
+        let created = HTTPResponse.json(caller.value, status: 201)
+        return .other(sessions.settingCookie(secret, in: created, to: http))
     }
 
     private func list(_ request: Request<Nothing>) async throws -> SessionListing {

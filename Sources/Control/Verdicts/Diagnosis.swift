@@ -16,6 +16,8 @@ package struct Diagnosis: Equatable, Sendable {
         case timers(since: Instant, build: Int = 0)
         /// The ping that a job outside Rota should have sent at this time.
         case ping(Instant)
+
+        var start: PendingStart? { if case .start(let start) = self { start } else { nil } }
     }
 
     package enum Obstacle: Equatable, Sendable {
@@ -55,7 +57,7 @@ package struct Diagnosis: Equatable, Sendable {
         }
     }
 
-    package var start: PendingStart? { if case .start(let start) = work { start } else { nil } }
+    package var start: PendingStart? { work.start }
 
     package var lacksNode: Bool {
         switch obstacle {

@@ -122,6 +122,8 @@ extension HistoryFacts {
         for (index, version) in versions.enumerated() where !version.isDeleted {
             let (head, older) = (version.head, versions.dropFirst(index + 1).first)
             // The rank depends only on the version, so that it is the same for every page.
+            // `order` is 1 for the edit, 2 for a pause or resumption made with it, 3 for the expiry
+            // of its pause, and from 4 on for the beginnings and ends of its planned pauses.
             func add(
                 _ kind: HistoryEntryView.Kind,
                 _ order: Int,

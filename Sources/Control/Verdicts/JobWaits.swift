@@ -36,35 +36,31 @@ package struct JobWaits: Sendable {
     }
 
     package func diagnosis(of work: Diagnosis.Work) -> Diagnosis {
-        let start: PendingStart? = if case .start(let start) = work { start } else { nil }
-        let obstacle = obstacle(to: work, start)
+        let obstacle = obstacle(to: work)
         return Diagnosis(
             work: work,
             obstacle: obstacle,
             since: since(of: work),
-            isExpected: isExpected(obstacle, for: start?.cause)
+            isExpected: isExpected(obstacle, for: work.start?.cause)
         )
     }
 
     /// The diagnosis of the timer that has waited longest; `nil` if none is waiting.
     package func diagnosis(of timers: TimerSummary.Job) -> Diagnosis? {
         guard let since = timers.oldest[.waiting] else { return nil }
-        let general = diagnosis(of: .timers(since: since))
+        let work = Diagnosis.Work.timers(since: since)
+        let general = diagnosis(of: work)
         // A group that has only just got its turn does not explain a longer wait.
         guard timers.hasGroups,
             (timers.nextClaimTime ?? .endOfTime) > max(since, now - .seconds(2)),
             !general.lacksNode, general.obstacle != .refused(.paused)
         else { return general }
-        return Diagnosis(
-            work: general.work,
-            obstacle: .earlierInGroup,
-            since: since,
-            isExpected: true
-        )
+        return Diagnosis(work: work, obstacle: .earlierInGroup, since: since, isExpected: true)
     }
 
     /// The first obstacle in the order: pause, time, hold, overlap, placement, store, nodes.
-    private func obstacle(to work: Diagnosis.Work, _ start: PendingStart?) -> Diagnosis.Obstacle {
+    private func obstacle(to work: Diagnosis.Work) -> Diagnosis.Obstacle {
+        let start = work.start
         // The store enforces only a pause without an end, and the nodes enforce the others.
         if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }
         let first = store.starts.first { $0.pendingStart.queue == start?.queue }

@@ -16,6 +16,9 @@ package struct NodeFacts: Sendable {
         package init(_ run: RunRecord) { (job, isTimer) = (run.name, run.cause.timer != nil) }
     }
 
+    /// The most jobs that are named as the holders of slots.
+    private static let namedHolders = 3
+
     package let members: [Member]
     package var failedChecks: [FailedCheck] = []
     /// The runs that take slots, for the nodes for which they were read.
@@ -83,7 +86,7 @@ package struct NodeFacts: Sendable {
     private func summary(of runs: [Holder], for tenant: String) -> [Reason] {
         let own = Dictionary(grouping: runs.filter { $0.job.tenant == tenant }, by: \.job.name)
         let largest = own.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
-        let named = largest.prefix(namesJobs ? 3 : 0)
+        let named = largest.prefix(namesJobs ? Self.namedHolders : 0)
         let rest = largest.dropFirst(named.count).map(\.value.count).reduce(0, +)
         let foreign = runs.count { $0.job.tenant != tenant }
         let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }

@@ -12,6 +12,10 @@ package struct Placement: Equatable, Sendable {
         package let ineligibility: Reason?
     }
 
+    /// How many eligible nodes a summary names after the first.
+    private static let namedFallbacks = 4
+    /// The most reasons in a summary of the ineligible nodes, and the most nodes named for each.
+    private static let namedIneligible = 8
     /// The obstacles that are worded as full clauses, and so need a colon after the node's name.
     private static let fullClauseCodes = [
         Reasons.ineligibility.routeNamesOther.code, Reasons.ineligibility.nodeClockOff.code,
@@ -71,7 +75,7 @@ package struct Placement: Equatable, Sendable {
     package var eligibleSummary: Reason? {
         let eligible = eligible
         guard let first = eligible.first else { return nil }
-        let others = Array(eligible.dropFirst().prefix(4))
+        let others = Array(eligible.dropFirst().prefix(Self.namedFallbacks))
         let more = eligible.count - 1 - others.count
         let count = others.isEmpty ? nil : eligible.count
         return Reasons.why.eligibleNodes(first, count, others, more > 0 ? more : nil)
@@ -91,8 +95,9 @@ package struct Placement: Equatable, Sendable {
             }
         }
         guard !groups.isEmpty else { return nil }
-        let shown = groups.prefix(8).map { Self.describe($0.nodes, excludedBy: $0.reason) }
-        let more = groups.dropFirst(8).map(\.nodes.count).reduce(0, +)
+        let limit = Self.namedIneligible
+        let shown = groups.prefix(limit).map { Self.describe($0.nodes, excludedBy: $0.reason) }
+        let more = groups.dropFirst(limit).map(\.nodes.count).reduce(0, +)
         return Reasons.why.ineligibleNodes(shown, more > 0 ? more : nil)
     }
 
@@ -101,7 +106,7 @@ package struct Placement: Equatable, Sendable {
             fullClauseCodes.contains(reason.code)
             ? Reasons.why.nodeIneligibleBecause(nodes[0], reason)
             : Reasons.why.nodeIsIneligible(nodes[0], reason)
-        let others = Array(nodes.dropFirst().prefix(7))
+        let others = Array(nodes.prefix(namedIneligible).dropFirst())
         let more = nodes.count - 1 - others.count
         return others.isEmpty ? first : Reasons.why.nodesAlike(first, others, more > 0 ? more : nil)
     }

@@ -72,10 +72,8 @@ struct TimeSummary {
         }
         let failure = unsuccessful.first { RunState.failures.contains($0.state) }
         let success = last.first(where: \.state.isSuccessful)
-        return [
-            last.first(where: \.state.isOpen), failure, unsuccessful.first, success, last.first,
-        ]
-        .compactMap(\.self).first
+        let open = last.first(where: \.state.isOpen)
+        return [open, failure, unsuccessful.first, success, last.first].compactMap(\.self).first
     }
 
     /// Keeps the first run and the deciding one, and of the others prefers recent failures.
@@ -90,9 +88,7 @@ struct TimeSummary {
 
     private static func outcome(of run: RunRecord, _ facts: WhyFacts) -> Outcome {
         var state = WhyReport.isLost(run, facts) ? .lost : run.state
-        if !state.isOpen, facts.waiting.contains(where: { $0.key.scheduledTime == facts.at }) {
-            return .waiting
-        }
+        if !state.isOpen, facts.start != nil { return .waiting }
         if run.cause.isShard, let step = facts.step { state = step.isFinished ? step.state : .open }
         return switch state {
         case .open: .running

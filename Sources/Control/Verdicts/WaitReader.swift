@@ -49,27 +49,19 @@ package struct WaitReader {
         var nodes = nodes
         nodes.holdReason = try await replica.hold()?.reason
         let present = Set(nodes.members.filter(\.isPresent).map(\.name))
-        nodes.failedChecks = try await store.healthReports(present: present, at: dryRun.clock)
-            .checks
+        let now = dryRun.clock
+        nodes.failedChecks = try await store.healthReports(present: present, at: now).checks
         let all = dryRun.jobs.compactMap { uid, answer in
             jobs[uid].map {
-                JobWaits(
-                    of: $0.name,
-                    uid: uid,
-                    $0.job,
-                    store: answer,
-                    nodes: nodes,
-                    at: dryRun.clock
-                )
+                JobWaits(of: $0.name, uid: uid, $0.job, store: answer, nodes: nodes, at: now)
             }
         }
         if case let full = Set(all.flatMap(\.fullNodes)), !full.isEmpty {
             try await readHolders(on: full, into: &nodes)
             nodes.hasSeveralTenants = try await hasSeveralTenants()
         }
-        return Dictionary(all.map { waits in (waits.uid, modified(waits) { $0.nodes = nodes }) }) {
-            $1
-        }
+        let completed = all.map { waits in (waits.uid, modified(waits) { $0.nodes = nodes }) }
+        return Dictionary(completed) { $1 }
     }
 
     private func hasSeveralTenants() async throws -> Bool {

@@ -29,24 +29,8 @@ package struct WhyFacts: Sendable {
         package var until: Instant?
         /// Whether the job's retained edits do not reach back this far, so the schedule may be
         /// wrong.
-        package var isGuessed: Bool
-        package var isPaused: Bool
-
-        package init(
-            schedule: String?,
-            zone: String,
-            summary: String,
-            until: Instant? = nil,
-            isGuessed: Bool = false,
-            isPaused: Bool = false
-        ) {
-            self.schedule = schedule
-            self.zone = zone
-            self.summary = summary
-            self.until = until
-            self.isGuessed = isGuessed
-            self.isPaused = isPaused
-        }
+        package var isGuessed = false
+        package var isPaused = false
     }
 
     package var now: Instant
@@ -125,10 +109,12 @@ extension WhyFacts {
         dueStatus == .due && !effective.isPaused && at > (cursor ?? .startOfTime)
     }
 
+    /// The pending start for the time in question.
+    var start: PendingStart? { waiting.first { $0.key.scheduledTime == at } }
+
     /// Why the time in question has not started: its pending start's reason, if it has one.
     var diagnosis: Diagnosis? {
-        let start = waiting.first { $0.key.scheduledTime == at }
-        return waits?.diagnosis(of: start.map { .start($0) } ?? .scheduledTime(at))
+        waits?.diagnosis(of: start.map { .start($0) } ?? .scheduledTime(at))
     }
 
     /// The job's oldest run for another time, if its overlap policy allows no further one.
@@ -165,9 +151,8 @@ extension WhyFacts {
         by effective: EffectiveSchedule,
         now: Instant
     ) {
-        (self.now, at, name, self.job, self.effective) = (
-            now, time, record.key.name, job, effective
-        )
+        (self.now, at, name) = (now, time, record.key.name)
+        (self.job, self.effective) = (job, effective)
         (createdAt, updatedAt) = (record.createdAt, record.updatedAt)
         (author, isDeleted) = (record.author, record.isDeleted)
     }

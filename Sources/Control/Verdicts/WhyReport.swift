@@ -8,6 +8,9 @@ internal import Vocabulary
 package struct WhyReport: Equatable, Sendable {
     /// The longest delay that counts as on time; a fallback node always starts later than this.
     static let onTimeLimit = Duration.milliseconds(200)
+    private static let listedPoolHolders = 3
+    /// No setting and no backfill helps while a run outlasts this many of the job's times.
+    private static let stuckRunIntervals = 10
 
     package private(set) var verdict = WhyVerdict.pending
     /// How late the first run started.
@@ -137,8 +140,9 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Names the job's own run in progress for which a start is waiting.
     private mutating func explainAwaitedRun(_ facts: WhyFacts) {
-        let isQueued = facts.waiting.contains { $0.key.scheduledTime == facts.at }
-        guard isQueued, facts.step?.phase != .waiting, let run = facts.blockingRun else { return }
+        guard facts.start != nil, facts.step?.phase != .waiting, let run = facts.blockingRun else {
+            return
+        }
         let reason = Reasons.waits.runInProgress(run.name.name, run.node, run.claimedAt)
         add(.more, reason)
         causes.append(reason)
@@ -147,7 +151,7 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainPool(_ facts: WhyFacts) {
         guard verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool else { return }
         add(.pool, pool)
-        for run in facts.poolHolders.prefix(3) {
+        for run in facts.poolHolders.prefix(Self.listedPoolHolders) {
             add(.more, Reasons.why.poolHolder(run.id, run.name.name, run.claimedAt))
         }
     }
@@ -221,7 +225,7 @@ package struct WhyReport: Equatable, Sendable {
     // MARK: The verdict
 
     private mutating func decide(_ facts: WhyFacts) {
-        let isWaiting = facts.waiting.contains { $0.key.scheduledTime == facts.at }
+        let isWaiting = facts.start != nil
         if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
             verdict = .paused
             add(.notRun, Reasons.why.caughtUpLater(window))
@@ -240,7 +244,7 @@ package struct WhyReport: Equatable, Sendable {
             explainSkip(skip, facts)
         }
         if !facts.runs.isEmpty { explainRuns(facts) }
-        if let start = facts.waiting.first(where: { $0.key.scheduledTime == facts.at }) {
+        if let start = facts.start {
             let reason =
                 start.cause == .after && facts.step?.phase == .waiting
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, start.notBefore)
@@ -399,9 +403,10 @@ package struct WhyReport: Equatable, Sendable {
             let run = facts.overlappingRun, run.state.isOpen, run.claimedAt <= facts.at
         {
             remedies.append(.init(.look, "rota run kill \(run.id)", Reasons.remedies.endRun()))
-            // No setting and no backfill helps while a run outlasts this many of the job's times.
             let interval = facts.after.map(facts.at.duration(to:))
-            if let interval, run.claimedAt + interval * 10 < facts.now { return }
+            if let interval, run.claimedAt + interval * Self.stuckRunIntervals < facts.now {
+                return
+            }
         }
         if let remedy = texts.remedy { remedies.append(remedy) }
         guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }
@@ -437,9 +442,7 @@ package struct WhyReport: Equatable, Sendable {
         if last.state == .skipped, !last.cause.isShard, let reason = last.ending.reason {
             add(.ran, reason)
         }
-        if begun == nil, facts.waiting.contains(where: { $0.key.scheduledTime == facts.at }) {
-            verdict = .waiting
-        }
+        if begun == nil, facts.start != nil { verdict = .waiting }
         if Self.isLost(last, facts) { verdict = .lost }
         if last.ending.lateState == .succeeded, !last.cause.isShard {
             let command = "rota run mark \(last.id) succeeded"

@@ -153,13 +153,15 @@ extension Problem {
 }
 
 extension HTTPResponse {
-    /// Adds a `Rota-Left-Out` header that lists up to 20 `fields` that were accepted but ignored.
+    private static let listedFieldLimit = 20
+
+    /// Adds a `Rota-Left-Out` header that lists the first `fields` that were accepted but ignored.
     func reportingIgnored(_ fields: [String]) -> Self {
         guard !fields.isEmpty else { return self }
-        let names = fields.prefix(20).map {
+        let names = fields.prefix(Self.listedFieldLimit).map {
             PercentCoding.encode(String(decoding: $0.utf8.prefix(60), as: UTF8.self))
         }
-        let list = names.joined(separator: ", ") + (fields.count > 20 ? ", ..." : "")
+        let list = names.joined(separator: ", ") + (fields.count > names.count ? ", ..." : "")
         return modified(self) { $0.headers.append(("Rota-Left-Out", list)) }
     }
 

@@ -4,6 +4,9 @@ internal import HTTPService
 internal import Vocabulary
 
 extension HTTPRequest {
+    /// The longest boundary between parts (RFC 2046, 5.1.1).
+    private static let boundaryBytes = 70
+
     /// The fields of query and body, in their order; a file is a field too.
     ///
     /// - SeeAlso: RFC 7578.
@@ -11,7 +14,7 @@ extension HTTPRequest {
         let type = header("content-type") ?? ""
         guard type.lowercased().hasPrefix("multipart/form-data"),
             let boundary = Self.attribute("boundary", in: type[...]),
-            boundary.utf8.count <= 70
+            boundary.utf8.count <= Self.boundaryBytes
         else {
             return query
                 + String(decoding: body, as: UTF8.self).split(separator: "&").map { pair in

@@ -18,6 +18,16 @@ internal import Vocabulary
 ///
 /// - SeeAlso: xcron's `README_CN.md`, section 5.
 final class XcronEndpoint: Endpoint {
+    /// The numbers by which xcron's responses tell errors apart.
+    private enum ErrorCode: Int {
+        case bodyMalformed = 1000
+        case formatInvalid = 1001
+        case timePast = 1002
+        case urlMissing = 1003
+        case other = 1004
+        case typeInvalid = 1020
+    }
+
     private let member: CompatMember
     /// The time of each tenant's last sweep of old tasks.
     private let lastSweeps = Mutex<[String: MonotonicInstant]>([:])
@@ -53,9 +63,8 @@ final class XcronEndpoint: Endpoint {
     ///
     /// xcron has no tokens, so token errors get a real HTTP status as well.
     func errorResponse(_ problem: Problem) -> HTTPResponse {
-        var response = Self.reply([
-            "code": problem.extra["code"] ?? 1004, "message": .string(problem.sentence),
-        ])
+        let code = problem.extra["code"] ?? .of(ErrorCode.other.rawValue)
+        var response = Self.reply(["code": code, "message": .string(problem.sentence)])
         if [.notSignedIn, .notAllowed, .rateLimited].contains(problem.kind) {
             response.status = problem.kind.status
         }
@@ -66,14 +75,14 @@ final class XcronEndpoint: Endpoint {
         .json((["uuid": .string(RandomUUID.text()), "code": 0] as Value).with(members))
     }
 
-    private static func badRequest(_ code: Int, _ reason: Reason) -> Problem {
-        Problem(.badRequest, reason, extra: ["code": .of(code)])
+    private static func badRequest(_ code: ErrorCode, _ reason: Reason) -> Problem {
+        Problem(.badRequest, reason, extra: ["code": .of(code.rawValue)])
     }
 
     private static func body(of call: CompatCall) throws -> Value {
         let body = ifValid { try JSON.parse(rounding: call.request.body).withLowercaseNames }
         guard let body, body.object != nil else {
-            throw badRequest(1000, Problems.compat.xcronBodyMalformed())
+            throw badRequest(.bodyMalformed, Problems.compat.xcronBodyMalformed())
         }
         return body.with(["callback": body["callback"]?.withLowercaseNames ?? [:]])
     }
@@ -86,25 +95,22 @@ final class XcronEndpoint: Endpoint {
     /// Stores the task in `body` and returns its id; also starts a sweep of expired tasks if due.
     private func create(_ body: Value, _ caller: Caller) async throws -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
-            throw Self.badRequest(1020, Problems.compat.xcronTypeInvalid())
+            throw Self.badRequest(.typeInvalid, Problems.compat.xcronTypeInvalid())
         }
         // xcron's manual and its code disagree on which type is which, so the format decides.
         var schedule = body["format"]?.scalar ?? ""
         let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
         if let due {
             guard due >= SystemClock.wall.unixSeconds else {
-                throw Self.badRequest(1002, Problems.compat.xcronTimePast(schedule))
+                throw Self.badRequest(.timePast, Problems.compat.xcronTimePast(schedule))
             }
             // A job never fires for a time before its creation.
             schedule = "@at \(max(due, SystemClock.wall.unixSeconds + 2))"
         } else if schedule.split(separator: " ").count != 5 {
-            throw Self.badRequest(
-                1001,
-                Problems.compat.xcronFormatInvalid()
-            )
+            throw Self.badRequest(.formatInvalid, Problems.compat.xcronFormatInvalid())
         }
         guard let url = body.text(at: "callback.url"), !url.isEmpty else {
-            throw Self.badRequest(1003, Problems.compat.xcronURLMissing())
+            throw Self.badRequest(.urlMissing, Problems.compat.xcronURLMissing())
         }
         let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
         let password = URLPassword(in: url)
@@ -118,6 +124,7 @@ final class XcronEndpoint: Endpoint {
         let spec = task.spec(sending: sent).with([
             "schedule": .string(schedule), "overlap": "allow",
         ])
+        // Eighteen digits, like the id of a timer-backed task.
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
         do {
             _ = try await member.operations.foreignJobs.putForeignJob(
@@ -130,7 +137,7 @@ final class XcronEndpoint: Endpoint {
             )
         } catch {
             throw error.problem.kind == .scheduleInvalid
-                ? Self.badRequest(1001, .relaying(error.problem.sentence)) : error
+                ? Self.badRequest(.formatInvalid, .relaying(error.problem.sentence)) : error
         }
         return id
     }

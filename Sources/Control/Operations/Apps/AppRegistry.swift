@@ -19,6 +19,9 @@ package struct AppRegistry: OperationService {
     }
 
     private static let registrationLifetime = Duration.seconds(90)
+    private static let executorsPerApp = 1_000
+    /// The most stale registrations that one commit deletes.
+    private static let removalLimit = 20
 
     package let editor: Editor
 
@@ -43,7 +46,7 @@ package struct AppRegistry: OperationService {
         if token != nil, others.count == present.count {
             try await ensureCapacity(in: caller.tenant, at: now)
         }
-        guard token == nil || others.count - stale.count < 1_000 else {
+        guard token == nil || others.count - stale.count < Self.executorsPerApp else {
             throw Problems.apps.tooManyExecutors("\(app)")
         }
         let entry = token.map { token -> Value in
@@ -52,7 +55,7 @@ package struct AppRegistry: OperationService {
                 "token": .string(fleet.vault.seal(Array(token.utf8), for: address)),
             ]
         }
-        let removals = stale.prefix(20).map { LedgerWrite.remove(prefix + $0.name) }
+        let removals = stale.prefix(Self.removalLimit).map { LedgerWrite.remove(prefix + $0.name) }
         try await ledger.post(removals + [.setting(prefix + address, to: entry)])
     }
 
@@ -68,7 +71,7 @@ package struct AppRegistry: OperationService {
         let stale = all.filter { Self.isStale($1, at: now) }
         try TenantLimit.executors.requireCapacity(beside: all.count - stale.count, in: tenant)
         guard !stale.isEmpty else { return }
-        try await ledger.post(stale.prefix(20).map { .remove(prefix + $0.name) })
+        try await ledger.post(stale.prefix(Self.removalLimit).map { .remove(prefix + $0.name) })
     }
 
     /// The executors of one app or of all, by app and address.

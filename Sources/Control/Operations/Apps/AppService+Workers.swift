@@ -74,9 +74,7 @@ extension AppService {
     ) async throws {
         try caller.require(.pauseJob)
         try caller.requireWholeTenant()
-        guard host.utf8.count <= 255, host == host.sanitized else {
-            throw Problems.apps.workerNameInvalid()
-        }
+        guard Self.isValid(workerName: host) else { throw Problems.apps.workerNameInvalid() }
         let drained = try await registry.drained(in: caller.tenant)
         if !drained.contains(host) {
             guard isDrained else {

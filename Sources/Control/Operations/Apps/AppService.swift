@@ -12,6 +12,9 @@ package import Vocabulary
 /// Each worker process of an app regularly sends a declaration: the list of jobs that its code
 /// defines, together with its build, the version number of that code.
 package struct AppService: OperationService {
+    /// The longest name of a host, a worker or a refused job.
+    static let nameBytes = 255
+
     package let editor: Editor
     let rejections: RejectionService
 
@@ -37,7 +40,7 @@ package struct AppService: OperationService {
     ) async throws -> DeclarationView {
         try caller.requireWorkerAccess(of: app)
         if caller.role != .worker { try caller.require(.editJob) }
-        if let name = caller.process, !(1...255 ~= name.utf8.count && name == name.sanitized) {
+        if let name = caller.process, name.isEmpty || !Self.isValid(workerName: name) {
             throw Problems.apps.workerNameInvalid()
         }
         // Code has a worker's rights, whatever token it has been given.
@@ -62,6 +65,11 @@ package struct AppService: OperationService {
             rejections.recordRefusal(error.problem, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
+    }
+
+    /// Whether `name` is short and plain enough to be stored as a host's or a worker's.
+    static func isValid(workerName name: String) -> Bool {
+        name.utf8.count <= nameBytes && name == name.sanitized
     }
 
     /// The recent declarations in `tenant`; enough of them to fill the page of `query`.

@@ -77,9 +77,10 @@ extension Problem {
             // The position of a job in the request means nothing to the reader.
             let path = error.pointer.split(separator: "/", maxSplits: 3)
             let field = path.count == 4 && path[1] == "items" ? String(path[3]) : error.pointer
-            return Reasons.overdue.valueRefused(field.truncated(to: 100), error.reason)
+            let shown = field.truncated(to: RejectionService.pointerBytes)
+            return Reasons.overdue.valueRefused(shown, error.reason)
         }
-        return (field ?? reason).truncated(to: 400)
+        return (field ?? reason).truncated(to: RejectionService.reasonBytes)
     }
 }
 
@@ -139,7 +140,9 @@ extension AppService {
                     spec.warnings + spec.ignoredFields(besides: defaults.defaults)
                     + notesOnSchedule(of: spec)
                 code.specs[name] = JobDocument.encodeSpec(spec)
-            } catch { try code.refuse(name.sanitized.truncated(to: 255), error.problem) }
+            } catch {
+                try code.refuse(name.sanitized.truncated(to: Self.nameBytes), error.problem)
+            }
         }
         return code
     }

@@ -34,7 +34,7 @@ extension DeclarationAttempt {
     /// repeats these checks, since an outdated manifest may take a new name out of a policy.
     mutating func reviewFormerNames() async throws {
         guard !code.formerNames.isEmpty else { return }
-        let policies = try await RenameService(editor: editor).policies(in: caller.tenant)
+        let policies = try await service.renames.policies(in: caller.tenant)
         for (name, formerNames) in code.formerNames where code.specs[name] != nil {
             for former in formerNames {
                 guard let spec = try await editor.current(caller.job(former))?.jobSpec else {
@@ -74,7 +74,7 @@ extension DeclarationAttempt {
         let author = modified(caller) { $0.app = nil }
         var steps = [ManifestStep(.job, name, .update)]
         try steps[0].rename(record, to: caller.job(name))
-        try await RenameService(editor: editor).completeRenames(in: &steps, as: author)
+        try await service.renames.completeRenames(in: &steps, as: author)
         let renames = JobRenames([old: name])
         var next = state
         next.jobs = renames.rekeyed(state.jobs)

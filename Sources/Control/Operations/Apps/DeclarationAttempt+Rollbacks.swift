@@ -50,14 +50,7 @@ extension DeclarationAttempt {
     ) async throws -> Bool {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard next.jobs[name] == entry else { throw Problem.concurrentChange }
-        var plan = DeclarationPlan(
-            app: code.app,
-            build: code.build,
-            jobs: [name: entry],
-            moment: await editor.clock.timestamp(),
-            editor: editor,
-            caller: caller
-        )
+        var plan = await newPlan(for: [name: entry])
         try await plan.planEdits([name: spec], sparing: [])
         if let refusal = plan.refusals.first { throw refusal.problem }
         next.jobs[name] = plan.jobs[name]

@@ -93,14 +93,7 @@ struct DeclarationAttempt {
         let present = state.specs
         let contested = await contestedJobs(among: present, in: &next, at: now)
         let kept = present.filter { contested[$0.key] != nil }
-        var plan = DeclarationPlan(
-            app: code.app,
-            build: code.build,
-            jobs: state.jobs,
-            moment: await editor.clock.timestamp(),
-            editor: editor,
-            caller: caller
-        )
+        var plan = await newPlan(for: state.jobs)
         try await plan.planEdits(code.specs.merging(kept) { $1 }, sparing: next.sets.names)
         let refusedBefore = code.refused.count
         for (job, problem) in plan.refusals { try code.refuse(job, problem) }
@@ -142,6 +135,18 @@ struct DeclarationAttempt {
             )
         }
         return plan.results(keeping: kept, against: code.specs)
+    }
+
+    /// A plan without edits yet, for the stored entries `jobs`.
+    func newPlan(for jobs: [String: Value]) async -> DeclarationPlan {
+        await DeclarationPlan(
+            app: code.app,
+            build: code.build,
+            jobs: jobs,
+            moment: editor.clock.timestamp(),
+            editor: editor,
+            caller: caller
+        )
     }
 
     /// The jobs that must keep their `present` specs for another process, each with the reason.

@@ -173,7 +173,8 @@ struct DeclarationLog: Equatable {
         guard let sender = sender(of: code), let states = records[code.id]?.jobs.values,
             states.contains(.contested) || states.contains(.superseded)
         else { return nil }
-        return .seconds(sender.since.duration(to: now) < .seconds(15) ? 1 : 5)
+        let isStarting = sender.since.duration(to: now) < DeclarationAttempt.startupTime
+        return .seconds(isStarting ? 1 : 5)
     }
 
     mutating func rename(_ renames: JobRenames) {

@@ -10,11 +10,11 @@ package import Vocabulary
 package struct ForeignJobService: OperationService {
     package let editor: Editor
 
-    var manifests: ManifestService { ManifestService(editor: editor) }
-
     /// The most bytes by which a job's original document may exceed the spec converted from it.
     package static let ignoredBytesLimit = 64 << 10
     private static let leftOutKey = "left_out"
+    /// The most ignored fields that are remembered for a job's warning.
+    private static let leftOutLimit = 20
 
     /// Creates or replaces a job, and pauses or resumes it in the same commit.
     ///
@@ -64,9 +64,8 @@ package struct ForeignJobService: OperationService {
                 if let isPaused { job = job.setting(.disabledByClient, to: isPaused, at: moment) }
                 var origin: [String: Value] =
                     original.map { ["document": $0, "spec": JobDocument.encodeSpec(spec)] } ?? [:]
-                if !leftOut.isEmpty {
-                    origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.forDisplay))
-                }
+                let listed = leftOut.prefix(Self.leftOutLimit).map(\.forDisplay)
+                if !listed.isEmpty { origin[Self.leftOutKey] = .of(listed) }
                 let edits = secret + [Editor.put(job, as: key, expecting: .unchanged(present))]
                 let document = origin.isEmpty ? nil : Value.object(origin)
                 let write = LedgerWrite.setting(Editor.originKey(key), to: document)

@@ -80,14 +80,8 @@ package struct Caller: Equatable, Sendable {
     package func require(_ permission: Permission) throws {
         guard !may(permission) else { return }
         if !permission.isAboutJobs { try requireWholeTenant() }
-        let ofCluster = permission.isClusterWide
-        throw Problem.roleRequired(
-            permission.role,
-            ofCluster: ofCluster,
-            name,
-            is: role,
-            in: tenant
-        )
+        let (needed, ofCluster) = (permission.role, permission.isClusterWide)
+        throw Problem.roleRequired(needed, ofCluster: ofCluster, name, is: role, in: tenant)
     }
 
     /// Refuses a caller who is restricted to an app, for something that all apps share.

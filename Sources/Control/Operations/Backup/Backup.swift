@@ -168,8 +168,7 @@ package struct Backup: OperationService {
 
     /// At most `limit` runs of all tenants that are older than `run`, newest first.
     package func runs(before run: RunID?, limit: Int) async throws -> [RunRecord] {
-        let filter = RunFilter.matching(before: run, limit: limit)
-        return try await store.runs(filter)
+        try await store.runs(.matching(before: run, limit: limit))
     }
 
     /// A page of timers after `last`, in any state; an empty page is the end.

@@ -43,15 +43,10 @@ package struct Restore: OperationService {
     }
 
     func requireEmptyCluster() async throws {
-        var last: ObjectKey?
-        repeat {
-            let page = try await store.snapshot(after: last, limit: 200).records
-            if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
-                let (key, kind) = (used.key, used.key.kind.rawValue)
-                throw Problems.restores.clusterNotEmpty(used.isDeleted, kind, key.name, key.tenant)
-            }
-            last = page.last?.key
-        } while last != nil
+        let used = try await store.firstObject { $0.key.kind.manifestKind != nil }
+        guard let used else { return }
+        let (key, kind) = (used.key, used.key.kind.rawValue)
+        throw Problems.restores.clusterNotEmpty(used.isDeleted, kind, key.name, key.tenant)
     }
 
     /// The backup with `id` that is being restored.
@@ -112,9 +107,8 @@ package struct Restore: OperationService {
                 if uid != record.uid, !record.isDeleted { taken.append(record.key) }
                 continue
             }
-            edits.append(
-                object.edit(from: backup, policy: record.salvagedJob.map { ClaimPolicy($0) })
-            )
+            let policy = record.salvagedJob.map { ClaimPolicy($0) }
+            edits.append(object.edit(from: backup, policy: policy))
         }
         let earlier = objects.first {
             $0.record.key.kind == .job && !$0.record.isDeleted
@@ -141,12 +135,8 @@ package struct Restore: OperationService {
     /// end of that skipped range.
     private func restoreTime(of job: SavedObject) async throws -> Instant? {
         let first = job.cursor + .milliseconds(1)
-        let skips = try await store.skips(
-            of: job.record.uid,
-            from: first,
-            through: first,
-            limit: 10
-        )
+        let uid = job.record.uid
+        let skips = try await store.skips(of: uid, from: first, through: first, limit: 10)
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
     }
 

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 extension Editor {
     /// An edit, with the record that it replaces.
-    typealias Replacement = (ObjectEdit, ObjectRecord?)
+    typealias Replacement = (edit: ObjectEdit, former: ObjectRecord?)
 
     /// Whether the edit is of a pool, or of a job with ``JobFlow`` settings such as `after`.
     static func touchesFlows(_ edit: ObjectEdit, _ former: ObjectRecord?) -> Bool {
@@ -81,7 +81,7 @@ extension Editor {
     ) async throws -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
-        let own = linked.filter { $0.0.key.kind == .job }.map {
+        let own = linked.filter { $0.edit.key.kind == .job }.map {
             EditedJob(edit: $0, former: $1, job: $0.job)
         }
         let stored = try await neighbours(of: own, in: tenant)
@@ -97,11 +97,11 @@ extension Editor {
         }
         var budget = CommitBudget()
         for index in linked.indices {
-            let edit = linked[index].0
+            let edit = linked[index].edit
             if edit.key.kind == .job, let member = relinked.removeValue(forKey: edit.key.name) {
-                linked[index].0 = ObjectEdit(member, as: edit.key, expecting: edit.expecting)
+                linked[index].edit = ObjectEdit(member, as: edit.key, expecting: edit.expecting)
             }
-            try budget.add(linked[index].0.body?.count ?? 0, replacing: linked[index].1)
+            try budget.add(linked[index].edit.body?.count ?? 0, replacing: linked[index].former)
         }
         // Exempt an edit of one job that adds nothing, since the user cannot split it further.
         let isLimited = edits.count > 1 || own.contains(where: \.grows)

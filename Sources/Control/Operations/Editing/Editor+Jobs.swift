@@ -17,7 +17,8 @@ extension Editor {
             try scope.requireOwn(edit.key, present: former?.jobSpec, isNew: former == nil)
             specs[edit.key.name] = edit.job?.spec
         }
-        try await requireNotForwarding(steps.filter { $0.1 == nil }.map(\.0.key), beside: scope.app)
+        let created = steps.filter { $0.former == nil }.map(\.edit.key)
+        try await requireNotForwarding(created, beside: scope.app)
         for (edit, former) in steps {
             guard let spec = edit.job?.spec else { continue }
             let old = former?.jobSpec
@@ -50,7 +51,7 @@ extension Editor {
             var followers: [String] = []
             for name in old.links.followers.keys.sorted() where code?["jobs"]?[name] != nil {
                 let other = ObjectKey(tenant: key.tenant, kind: .job, name: name)
-                let edited = steps.first { $0.0.key == other }?.0
+                let edited = steps.first { $0.edit.key == other }?.edit
                 let follower = edited == nil ? try await current(other)?.jobSpec : edited?.job?.spec
                 guard let follower, follower.task.app == app else { continue }
                 if follower.flow.after[key.name] != nil { followers.append(name) }
@@ -81,12 +82,9 @@ extension Editor {
         if case .shell(let task) = spec.task, task.effective != task, !outdated.isEmpty {
             notes.append(Reasons.warnings.shebangNeedsRelease(outdated))
         }
-        return try await notes
-            + PayloadForms(editor: self).warnings(
-                forSaving: spec,
-                over: present,
-                isRestored: isRestored
-            )
+        let forms = PayloadForms(editor: self)
+        notes += try await forms.warnings(forSaving: spec, over: present, isRestored: isRestored)
+        return notes
     }
 
     /// Strips the newer fields of pauses and past schedules while a member is too old to read them.

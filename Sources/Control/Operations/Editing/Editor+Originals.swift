@@ -31,7 +31,7 @@ extension Editor {
         let jobs = steps.filter { edit, former in
             edit.key.kind == .job && (edit.body == nil || former?.key != edit.key)
         }
-        let found = try await originals(of: jobs.flatMap(\.0.keys))
+        let found = try await originals(of: jobs.flatMap(\.edit.keys))
         let moves = jobs.compactMap { edit, _ -> LedgerWrite? in
             let origin = edit.formerKey.flatMap { found[Self.originKey($0)] }
             return origin.map { .setting(Self.originKey(edit.key), to: $0) }

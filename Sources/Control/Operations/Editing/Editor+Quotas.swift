@@ -7,6 +7,11 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
+    /// Caps on the log space of one job and of a tenant, which keep the sums from overflowing.
+    fileprivate static let logBytesCap = (job: 0x1p48, tenant: 1 << 60)
+    /// The most pulls from the store in one wait for the replica.
+    private static let pullLimit = 3
+
     /// Reads a tenant's settings, with one read of the store.
     package func tenant(_ name: String) async throws -> TenantSpec {
         try await ledger.tenant(name).spec
@@ -59,7 +64,7 @@ extension Editor {
         // Retry, since a shared pull fails for all callers if the one that began it is cancelled.
         var pulls = 0
         while await replica.position().revision < head {
-            guard pulls < 3 else {
+            guard pulls < Self.pullLimit else {
                 throw Problems.edits.listBehind()
             }
             pulls += 1
@@ -85,7 +90,7 @@ extension Editor {
             sum = jobs.filter { $0.name?.tenant == tenant }.map(\.total).reduce(0, +)
         case .logBytes:
             try await replica.forEach(.job, in: tenant) {
-                sum = min(1 << 60, sum + quota.use(by: $0.body))
+                sum = min(Self.logBytesCap.tenant, sum + quota.use(by: $0.body))
             }
         case .tokens:
             try await replica.forEach(.token, in: "system") {
@@ -122,6 +127,6 @@ extension Quota {
         guard let body, !body.isEmpty else { return 0 }
         guard self == .logBytes else { return 1 }
         let keep = JobDocument.salvage(body)?.job.spec.keep ?? Retention()
-        return Int(min(0x1p48, Double(keep.logBytes) * Double(keep.runs)))
+        return Int(min(Editor.logBytesCap.job, Double(keep.logBytes) * Double(keep.runs)))
     }
 }

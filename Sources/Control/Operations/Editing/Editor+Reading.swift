@@ -35,9 +35,7 @@ extension Editor {
     }
 
     package static func decode(_ record: ObjectRecord) throws -> Job {
-        do {
-            return try JobDocument.decodeBody(record.body)
-        } catch {
+        do { return try JobDocument.decodeBody(record.body) } catch {
             throw unreadable(record, error)
         }
     }
@@ -74,9 +72,7 @@ extension Editor {
     }
 
     static func decodeCalendar(_ record: ObjectRecord) throws -> CalendarBody {
-        do {
-            return try CalendarDocument.decodeBody(record.body)
-        } catch {
+        do { return try CalendarDocument.decodeBody(record.body) } catch {
             throw unreadable(record, error)
         }
     }
@@ -128,14 +124,9 @@ extension Editor {
 
     /// The first names of a kind, used to suggest the intended one.
     func names(of kind: ObjectKind, tenant: String) async -> [String] {
+        let filter = Self.suggestable
         let records = await ifAvailable {
-            try await replica.page(
-                of: kind,
-                in: tenant,
-                within: Self.suggestable,
-                after: nil,
-                limit: 1_000
-            )
+            try await replica.page(of: kind, in: tenant, within: filter, after: nil, limit: 1_000)
         }
         return (records ?? []).map(\.key.name)
     }

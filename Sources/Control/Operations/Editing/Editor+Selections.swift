@@ -3,7 +3,7 @@
 package import API
 internal import Gossip
 internal import JobList
-internal import LockLease
+package import LockLease
 package import Vocabulary
 
 extension Editor {
@@ -12,15 +12,8 @@ extension Editor {
     /// - Complexity: O(jobs of the tenant); they are decoded only for labels and owners.
     package func candidates(
         for selectors: [JobSelector],
-        in tenant: String
-    ) async throws -> [JobSelector.Candidate] {
-        try await candidates(for: selectors, in: tenant, after: [])
-    }
-
-    func candidates(
-        for selectors: [JobSelector],
         in tenant: String,
-        after edits: [ObjectEdit]
+        after edits: [ObjectEdit] = []
     ) async throws -> [JobSelector.Candidate] {
         let isByName = selectors.allSatisfy(\.isByName)
         let edits = edits.filter { $0.key.kind == .job }

@@ -103,9 +103,8 @@ extension Editor {
                 } catch { throw locating(error.problem, index) }
                 try budget.add(planned[index].plan.edit?.body?.count ?? 0, replacing: present)
             }
-            let (edits, known) = (
-                planned.compactMap(\.plan.edit), planned.flatMap(\.plan.tolerated)
-            )
+            let edits = planned.compactMap(\.plan.edit)
+            let known = planned.flatMap(\.plan.tolerated)
             let records =
                 edits.isEmpty
                 ? [] : try await change(edits, as: caller, intent, tolerating: known).records
@@ -114,9 +113,9 @@ extension Editor {
                 guard let record = plan.edit.map({ written[$0.key] }) ?? present else {
                     throw Problems.edits.commitEmpty()
                 }
-                let action: Manifest.Action =
-                    plan.edit == nil
-                    ? .unchanged : record.isDeleted ? .delete : present == nil ? .create : .update
+                var action: Manifest.Action = present == nil ? .create : .update
+                if record.isDeleted { action = .delete }
+                if plan.edit == nil { action = .unchanged }
                 return WrittenObject(
                     record: record,
                     action: action,

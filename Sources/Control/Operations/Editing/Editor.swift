@@ -76,7 +76,7 @@ package struct Editor: Sendable {
         as caller: Caller,
         _ intent: Intent
     ) async throws -> ChangeBatch {
-        let edits = steps.map(\.0)
+        let edits = steps.map(\.edit)
         guard case .change(let id) = intent else {
             try await tenancy.announce(edits.growingTenants)
             _ = try await admit(edits)
@@ -172,7 +172,7 @@ package struct Editor: Sendable {
 
     /// Refuses an edit whose result could not be read back.
     private static func checkBody(_ edit: ObjectEdit, tolerating: [FieldError]) throws {
-        guard case .put(let body, policy: _) = edit.change else { return }
+        guard let body = edit.body else { return }
         let errors = StoredBodyCheck.errors(in: body, of: edit.key.kind).filter {
             !tolerating.contains($0)
         }

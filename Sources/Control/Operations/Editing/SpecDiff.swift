@@ -85,11 +85,10 @@ enum SpecDiff {
             max(left.count, right.count) > listedEntries, left.count == old.array?.count,
             right.count == new.array?.count
         else { return nil }
-        let known = (Set(left), Set(right))
-        let parts = [
-            ("+", right.filter { !known.0.contains($0) }),
-            ("-", left.filter { !known.1.contains($0) }),
-        ].filter { !$1.isEmpty }
+        let (before, after) = (Set(left), Set(right))
+        let added = right.filter { !before.contains($0) }
+        let removed = left.filter { !after.contains($0) }
+        let parts = [("+", added), ("-", removed)].filter { !$1.isEmpty }
         guard !parts.isEmpty else { return "another order" }
         return parts.map { sign, texts in
             let more = texts.count - min(texts.count, listedEntries)

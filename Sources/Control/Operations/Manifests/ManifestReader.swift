@@ -44,7 +44,7 @@ struct ManifestReader {
         _ editor: Editor,
         for caller: Caller,
         in stored: StoredTenant,
-        _ marking: SetAssignment,
+        _ marking: SetAssignment = SetAssignment(),
         moment: Instant
     ) {
         self.editor = editor

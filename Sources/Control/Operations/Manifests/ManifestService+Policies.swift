@@ -20,11 +20,8 @@ extension ManifestService {
         guard !saved.isEmpty else { return }
         let edits = steps.compactMap(\.edit)
         let all = try await policies(in: tenant, after: edits)
-        let jobs = try await editor.candidates(
-            for: all.map(\.spec.selector),
-            in: tenant,
-            after: edits
-        )
+        let selectors = all.map(\.spec.selector)
+        let jobs = try await editor.candidates(for: selectors, in: tenant, after: edits)
         for (index, policy) in saved {
             let selection = SelectionView(of: policy.selector, among: jobs)
             steps[index].selection = selection

@@ -91,10 +91,8 @@ package struct ManifestStep: Equatable, Sendable {
 extension ObjectEdit {
     /// The edit that writes `record` once more.
     fileprivate init(keeping record: ObjectRecord) {
-        let change = Change.put(
-            body: record.body,
-            policy: record.salvagedJob.map { ClaimPolicy($0) }
-        )
+        let policy = record.salvagedJob.map { ClaimPolicy($0) }
+        let change = Change.put(body: record.body, policy: policy)
         self.init(key: record.key, expecting: .unchanged(record), uid: record.uid, change: change)
     }
 }

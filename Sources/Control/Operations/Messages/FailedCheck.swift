@@ -52,6 +52,8 @@ package struct FailedCheck: Equatable, Sendable {
 }
 
 extension LeaseStore {
+    /// The most failures in one member's report.
+    private static var reportedFailureLimit: Int { 20 }
     /// How long the report of an absent member still counts.
     private static var absentMilliseconds: UInt64 { 60_000 }
 
@@ -62,7 +64,7 @@ extension LeaseStore {
         at now: Instant
     ) async throws(StoreError) {
         let key = LedgerKind.failedChecks.key(member.text)
-        let items = failures.prefix(20).map { failure -> Value in
+        let items = failures.prefix(Self.reportedFailureLimit).map { failure -> Value in
             [
                 "member": .string(failure.member.text), "check": .string(failure.name),
                 "reason": failure.reason.asValue,

@@ -12,6 +12,13 @@ package import Vocabulary
 ///
 /// Once one is posted, only the notifier changes it.
 package struct MessageLog: Sendable {
+    /// A commit has at most ten conditions, and room for one large document.
+    private static let messagesPerCommit = 10
+    private static let largeDocumentBytes = 100_000
+    private static let withdrawalsPerCommit = 250
+    /// How many messages each poll of ``wait(for:limit:)`` reads.
+    private static let polledAtOnce = 50
+
     private let store: any LeaseStore
     var ledger: Ledger { Ledger(store) }
 
@@ -29,8 +36,10 @@ package struct MessageLog: Sendable {
         auditing audit: [LedgerWrite] = []
     ) async throws {
         let receipt = try await admit(messages)
-        // A commit has at most ten conditions, and room for one large document.
-        let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
+        let hasLarge = messages.contains {
+            JSON.bytes($0.document.value).count > Self.largeDocumentBytes
+        }
+        let step = hasLarge ? 1 : Self.messagesPerCommit
         for part in messages.slices(ofAtMost: step) where !Task.isCancelled {
             try await Ledger.retrying {
                 let stored = try await ledger.values(part.map { MessageKeys.state($0.id) })
@@ -41,6 +50,7 @@ package struct MessageLog: Sendable {
                     guard old?.needsResend(in: message.run) != false else { continue }
                     writes.append(.expect(key, stored[key].map { JSON.bytes($0) }))
                     let additions = MessageKeys.writes(adding: message, keep: keep)
+                    // A message that starts over keeps its line in the log, and its expiry.
                     writes += additions.prefix(old == nil ? .max : 2)
                     writes.append(MessageKeys.write(posting: message))
                 }
@@ -53,7 +63,7 @@ package struct MessageLog: Sendable {
 
     /// Asks the notifier to drop those of `ids` that it has not begun to send.
     package func withdraw(_ ids: [String], of tenant: String) async throws {
-        for part in ids.slices(ofAtMost: 250) {
+        for part in ids.slices(ofAtMost: Self.withdrawalsPerCommit) {
             try await ledger.post(part.map { MessageKeys.write(withdrawing: $0, of: tenant) })
         }
     }
@@ -84,8 +94,9 @@ package struct MessageLog: Sendable {
     ) async throws {
         var (rest, waited) = (ids[...], Duration.zero)
         while !rest.isEmpty, waited < limit, !Task.isCancelled {
-            if try await messages(Array(rest.prefix(50))).allSatisfy(\.state.isFinal) {
-                rest = rest.dropFirst(50)
+            let polled = try await messages(Array(rest.prefix(Self.polledAtOnce)))
+            if polled.allSatisfy(\.state.isFinal) {
+                rest = rest.dropFirst(Self.polledAtOnce)
                 continue
             }
             let pause = min(.seconds(2), .milliseconds(50) + waited / 10)

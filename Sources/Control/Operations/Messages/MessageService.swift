@@ -13,10 +13,11 @@ package import Vocabulary
 package struct MessageService: OperationService {
     /// The most runs that a simulation reads.
     private static let simulatedRunLimit = 20_000
+    private static let silenceSubjectBytes = 1_000
+    private static let silenceReasonBytes = 500
+    private static let silenceLengths = Duration.seconds(1) ... .seconds(90 * 86_400)
 
     package let editor: Editor
-
-    var runs: RunService { RunService(editor: editor) }
 
     /// Brings the local replica up to date, and returns the tenant's channels, templates and
     /// policies.
@@ -159,7 +160,8 @@ package struct MessageService: OperationService {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
         var silence = Silence(subject: subject)
-        guard subject.utf8.count <= 1_000, !silence.selector.included.isEmpty else {
+        guard subject.utf8.count <= Self.silenceSubjectBytes, !silence.selector.included.isEmpty
+        else {
             throw Problem.field("subject", Problems.messages.silenceSubjectWrong())
         }
         if subject.contains(",") || !silence.selector.hasOnlyPrefixes {
@@ -181,7 +183,7 @@ package struct MessageService: OperationService {
         _ entry: [LedgerWrite],
         _ caller: Caller
     ) async throws -> Silence {
-        guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
+        guard Self.silenceLengths.contains(time) else {
             throw Problem.field("for", Problems.messages.silenceDurationInvalid())
         }
         try await editor.requireCapacity(forSilences: 1, in: caller.tenant)
@@ -191,7 +193,7 @@ package struct MessageService: OperationService {
         silence.since = clock.now
         silence.until = (silence.start ?? clock.now) + time
         silence.author = caller.name
-        silence.reason = reason.truncated(to: 500)
+        silence.reason = reason.truncated(to: Self.silenceReasonBytes)
         try await ledger.post(entry + silence.writes)
         await fleet.announceMessage()
         return silence
@@ -224,13 +226,8 @@ package struct MessageService: OperationService {
         for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)
         }
-        return PolicySimulation(
-            rules,
-            runs: runs,
-            jobs: jobs,
-            until: clock.now,
-            offset: editor.zones.offset
-        )
+        let offset = editor.zones.offset(of:at:)
+        return PolicySimulation(rules, runs: runs, jobs: jobs, until: clock.now, offset: offset)
     }
 }
 

@@ -24,28 +24,6 @@ package struct RefusedRequests: Equatable, Sendable {
     package let reason: Reason
     package let at: Instant
 
-    package init(
-        _ source: Source,
-        for subject: String,
-        in tenant: String,
-        _ reason: Reason,
-        at: Instant
-    ) {
-        self.source = source
-        self.tenant = tenant
-        self.subject = subject
-        self.reason = reason
-        self.at = at
-    }
-
-    init?(_ stored: Value) {
-        guard let source = Source(rawValue: stored.text("source")), let at = stored["at"]?.instant,
-            let reason = stored["reason"].flatMap(Reason.init(decoding:))
-        else { return nil }
-        self.init(source, for: stored.text("subject"), in: stored.text("tenant"), reason, at: at)
-        count = stored.count("count") ?? 1
-    }
-
     var value: Value {
         [
             "source": .string(source.rawValue), "tenant": .string(tenant),
@@ -69,6 +47,17 @@ package struct RefusedRequests: Equatable, Sendable {
         var sum = other.at > at ? other : self
         sum.count = count + other.count
         return sum
+    }
+}
+
+extension RefusedRequests {
+    init?(_ stored: Value) {
+        guard let source = Source(rawValue: stored.text("source")), let at = stored["at"]?.instant,
+            let reason = stored["reason"].flatMap(Reason.init(decoding:))
+        else { return nil }
+        let (tenant, subject) = (stored.text("tenant"), stored.text("subject"))
+        self.init(source: source, tenant: tenant, subject: subject, reason: reason, at: at)
+        count = stored.count("count") ?? 1
     }
 }
 

@@ -10,6 +10,13 @@ internal import Messages
 
 /// Records rejected webhooks, pings and declarations, so that they can be reported.
 package struct RejectionService: OperationService {
+    /// The length to which the texts in the reason of a refusal are cut before it is stored.
+    static let reasonBytes = 400
+    /// The same for the location of the refused field.
+    static let pointerBytes = 100
+    /// Few enough for every store to accept their conditions in one commit.
+    private static let batchesPerCommit = 12
+
     package let editor: Editor
     let rejectionTally: RejectionTally
 
@@ -25,10 +32,12 @@ package struct RejectionService: OperationService {
         if isTransient, source == .ping || source == .declaration { return }
         // A webhook's field errors quote its content, which must not be shown to every channel.
         let fieldError = (source == .webhook ? nil : problem.errors.first).map {
-            Reasons.overdue.valueRefused($0.pointer.truncated(to: 100), $0.reason)
+            Reasons.overdue.valueRefused($0.pointer.truncated(to: Self.pointerBytes), $0.reason)
         }
-        let reason = (fieldError ?? problem.reason).truncated(to: 400)
-        rejectionTally.add(RefusedRequests(source, for: subject, in: tenant, reason, at: clock.now))
+        let reason = (fieldError ?? problem.reason).truncated(to: Self.reasonBytes)
+        rejectionTally.add(
+            .init(source: source, tenant: tenant, subject: subject, reason: reason, at: clock.now)
+        )
     }
 
     /// Writes the counts to the store every few seconds, and once more when it is cancelled.
@@ -60,9 +69,8 @@ package struct RejectionService: OperationService {
     }
 
     func saveRefusals() async throws {
-        let due = rejectionTally.pendingBatches()
-        // Use batches small enough that every store accepts their conditions in one commit.
-        try await due.slices(ofAtMost: 12).map(Array.init).attemptEach { portion in
+        let due = rejectionTally.pendingBatches().slices(ofAtMost: Self.batchesPerCommit)
+        try await due.map(Array.init).attemptEach { portion in
             try await Ledger.retrying { try await save(portion) }
             rejectionTally.markSaved(portion)
         }
@@ -149,13 +157,11 @@ extension RefusedRequests {
 
     /// The message shown by `rota why` and in the incident.
     package var summary: Reason {
-        switch source {
+        let contestCodes = [Problems.apps.jobContested.code, Problems.apps.workersDisagree.code]
+        return switch source {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
         case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
-        case .declaration
-        where [Problems.apps.jobContested.code, Problems.apps.workersDisagree.code].contains(
-            reason.code
-        ):
+        case .declaration where contestCodes.contains(reason.code):
             Problems.apps.appContested(subject, at, reason)
         case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
         }

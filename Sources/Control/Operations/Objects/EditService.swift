@@ -34,28 +34,17 @@ package struct EditService: OperationService {
         _ item: EditsRequest.Item,
         as caller: Caller
     ) async throws -> ObjectUpdate {
-        let (name, pauses) = (item.name, PauseService(editor: editor))
+        let name = item.name
         if item.kind.known != .job { try caller.requireWholeTenant() }
         try caller.requireOwn(job: name)
         let expectation = item.version.map { ObjectExpectation.versions([Version($0)]) } ?? .present
         switch (item.kind.known, item.patch, item.deletes, item.pause, item.resume) {
         case (.job, let patch?, false, nil, nil):
-            return try JobService(editor: editor).patching(
-                name,
-                with: patch,
-                expectation,
-                as: caller
-            )
+            return try jobs.patching(name, with: patch, expectation, as: caller)
         case (let kind?, let patch?, false, nil, nil):
-            return try ManifestService(editor: editor).patching(
-                kind,
-                name,
-                with: patch,
-                expectation,
-                as: caller
-            )
+            return try manifests.patching(kind, name, with: patch, expectation, as: caller)
         case (.calendar, nil, true, nil, nil):
-            return try CalendarService(editor: editor).deleting(name, expectation, as: caller)
+            return try calendars.deleting(name, expectation, as: caller)
         case (let kind?, nil, true, nil, nil):
             try caller.require(kind == .job ? .editJob : .applyManifests)
             return editor.deleting(caller.key(kind.objectKind, name), expectation)

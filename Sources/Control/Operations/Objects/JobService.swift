@@ -44,11 +44,8 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws -> WrittenObject {
         try caller.require(.editJob)
-        return try await editor.update(
-            putting(name, spec, expectation, as: caller),
-            as: caller,
-            intent
-        )
+        let update = putting(name, spec, expectation, as: caller)
+        return try await editor.update(update, as: caller, intent)
     }
 
     /// Applies a merge patch to a job's spec, in which `null` removes a field (RFC 7396).
@@ -63,11 +60,8 @@ package struct JobService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws -> WrittenObject {
-        try await editor.update(
-            patching(name, with: patch, expectation, as: caller),
-            as: caller,
-            intent
-        )
+        let update = try patching(name, with: patch, expectation, as: caller)
+        return try await editor.update(update, as: caller, intent)
     }
 
     func patching(
@@ -106,11 +100,8 @@ package struct JobService: OperationService {
         _ intent: Intent = .once
     ) async throws -> ObjectRecord {
         try caller.require(.editJob)
-        return try await editor.update(
-            editor.deleting(caller.job(name), expectation),
-            as: caller,
-            intent
-        ).record
+        let update = editor.deleting(caller.job(name), expectation)
+        return try await editor.update(update, as: caller, intent).record
     }
 
     /// Creates or replaces a job; if `value` restores a `former` version, no defaults are added.
@@ -125,8 +116,9 @@ package struct JobService: OperationService {
         return ObjectUpdate(key: key, expectation: expectation) { present, moment in
             if present == nil { try ObjectName.check(name) }
             let expecting = try expectation.edit(of: key, on: present) ?? .unchanged(present)
+            let isRestored = former != nil
             let value =
-                former != nil
+                isRestored
                 ? JobDocument.keepingTimes(of: value)
                 : try await editor.tenant(key.tenant).completing(value, replacing: present)
             let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
@@ -145,7 +137,7 @@ package struct JobService: OperationService {
                 warnings: try await editor.notes(
                     onSaving: spec,
                     over: present,
-                    isRestored: former != nil
+                    isRestored: isRestored
                 )
             )
         }

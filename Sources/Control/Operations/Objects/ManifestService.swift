@@ -18,9 +18,6 @@ package struct AppliedManifests: Equatable, Sendable {
 package struct ManifestService: OperationService {
     package let editor: Editor
 
-    var renames: RenameService { RenameService(editor: editor) }
-    var tenants: TenantService { TenantService(editor: editor) }
-
     /// Applies manifests to the caller's tenant in one atomic commit.
     ///
     /// - Parameters:
@@ -74,9 +71,8 @@ package struct ManifestService: OperationService {
         // The editor retries ledger conflicts itself, unless it is given writes, as for settings.
         let hasSettings = manifests.contains { Manifest.Subject(of: $0) == .tenant }
         let versions = manifests.compactMap { $0[.version]?.integer }.map { Version($0) }
-        return try await editor.retryingConflicts(
-            versions.isEmpty ? .anything : .versions(versions)
-        ) {
+        let expectation: ObjectExpectation = versions.isEmpty ? .anything : .versions(versions)
+        return try await editor.retryingConflicts(expectation) {
             hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
         }
     }
@@ -133,21 +129,12 @@ package struct ManifestService: OperationService {
             var manifest = Manifest(.object(kind), name: name, spec: spec)
             manifest.version = record.version
             let stored = try await ledger.tenant(caller.tenant)
-            var reader = ManifestReader(
-                editor,
-                for: caller,
-                in: stored,
-                SetAssignment(),
-                moment: moment
-            )
+            var reader = ManifestReader(editor, for: caller, in: stored, moment: moment)
             do {
                 var steps = try await reader.steps(of: [manifest.encoded])
                 try await describePolicies(in: &steps, tenant: caller.tenant)
-                return ObjectUpdate.Plan(
-                    edit: steps[0].edit,
-                    diff: steps[0].diff,
-                    warnings: steps[0].warnings
-                )
+                let step = steps[0]
+                return ObjectUpdate.Plan(edit: step.edit, diff: step.diff, warnings: step.warnings)
             } catch { throw error.problem.rebased(from: "#/items/0", to: "#") }
         }
     }

@@ -97,11 +97,8 @@ package struct PauseService: OperationService {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws -> ObjectRecord {
-        try await editor.update(
-            resuming(name, from: reason, expectation, as: caller),
-            as: caller,
-            intent
-        ).record
+        let update = try resuming(name, from: reason, expectation, as: caller)
+        return try await editor.update(update, as: caller, intent).record
     }
 
     func resuming(

@@ -10,6 +10,7 @@ internal import Manifests
 package struct ReopeningService: OperationService {
     /// The most skips that are examined; the times of later ones stay decided.
     private static let skipLimit = 10_000
+    private static let startsPerCommit = 50
 
     package let editor: Editor
 
@@ -59,21 +60,16 @@ package struct ReopeningService: OperationService {
         from cursor: Instant,
         at now: Instant
     ) async throws -> Reopening? {
-        let skips = try await store.skips(
-            of: record.uid,
-            from: now,
-            through: cursor,
-            limit: Self.skipLimit
-        )
+        let limit = Self.skipLimit
+        let skips = try await store.skips(of: record.uid, from: now, through: cursor, limit: limit)
         // A `history` skip proves nothing, since the time may have run before the restore.
         var unrun = skips.filter { $0.reason != .history }.map {
             TimeRange(after: $0.from, through: $0.through)
         }
         // An edit moves the cursor beyond the last time that was on the schedule.
-        let last = try await editor.timeline(of: record, job).timeIgnoringCalendars(
-            atOrBefore: cursor
-        )
-        if job.uncertainThrough.map({ $0 <= now }) ?? true {
+        let timeline = try await editor.timeline(of: record, job)
+        let last = timeline.timeIgnoringCalendars(atOrBefore: cursor)
+        if job.uncertainThrough.isNil(orAtMost: now) {
             unrun.append(TimeRange(after: max(now, last ?? now), through: cursor))
         }
         if record.createdAt > now { unrun.append(TimeRange(after: now, through: record.createdAt)) }
@@ -94,11 +90,10 @@ package struct ReopeningService: OperationService {
             page.before = last.id
         }
         // A manual start has a time of its own, which is none of the schedule's.
-        let manual = keys.compactMap { key, cause -> Instant? in
-            if cause.hasOwnTime, key.attempt == 1 { key.scheduledTime } else { nil }
-        }
+        let manual = keys.filter { key, cause in cause.hasOwnTime && key.attempt == 1 }
+            .map(\.0.scheduledTime)
         let times = Set(keys.map(\.0.scheduledTime)).subtracting(manual).union(marked)
-        let backfilled = try await BackfillService(editor: editor).backfilledRanges(of: job)
+        let backfilled = try await backfills.backfilledRanges(of: job)
         return (backfilled.map(\.scheduledTimes) + times.map { $0...$0 }).map {
             TimeRange(after: $0.lowerBound - .milliseconds(1), through: $0.upperBound)
         }
@@ -130,12 +125,10 @@ package struct ReopeningService: OperationService {
         let starts = try await store.pendingStarts(of: job.uid).filter {
             $0.isAhead(of: now, spec)
         }
-        for chunk in starts.slices(ofAtMost: 50) {
-            let entry = audit("job.reopen", job.key.name, by: caller, diff: [])
-            _ = try await store.applyFlowOrder(
-                .makeDue(job.uid, Set(chunk.map(\.id))),
-                posting: entry
-            )
+        for chunk in starts.slices(ofAtMost: Self.startsPerCommit) {
+            let entry = audit("job.reopen", job.key.name, by: caller)
+            let order = FlowOrder.makeDue(job.uid, Set(chunk.map(\.id)))
+            _ = try await store.applyFlowOrder(order, posting: entry)
         }
         if !starts.isEmpty { await fleet.announceStarts() }
     }

@@ -67,10 +67,8 @@ package struct BackfillOptions: Equatable, Sendable {
             throw Problem.invalid(Problems.starts.toInFuture(to, now), at: "#/to")
         }
         guard limit.map((1...Self.maximumLimit).contains) ?? true else {
-            throw Problem.invalid(
-                Problems.starts.backfillLimitWrong(Self.maximumLimit),
-                at: "#/limit"
-            )
+            let reason = Problems.starts.backfillLimitWrong(Self.maximumLimit)
+            throw Problem.invalid(reason, at: "#/limit")
         }
     }
 }

@@ -4,7 +4,8 @@ package import Vocabulary
 
 /// The outcome to record for one scheduled time of a job, and the results to pass downstream.
 package struct MarkOptions: Equatable, Sendable {
-    private static let reasonBytes = 1_000
+    /// The longest reason that a person may give for a mark or an approval.
+    static let reasonBytes = 1_000
 
     package let state: RunState
     /// The job to mark in the run's chain, or `nil` for the run's own job.

@@ -29,22 +29,22 @@ package struct PendingLogin: Document {
 
 /// The code by which a user identifies a login: eight consonants, which are 34 random bits.
 package struct LoginCode: Sendable, CustomStringConvertible {
+    private static let length = 8
     private static let letters = Array("BCDFGHJKLMNPQRSTVWXZ")
 
     private let text: String
 
     fileprivate init() {
+        let count = UInt32(Self.letters.count)
         text = String(
-            (0..<8).map { _ in
-                Self.letters[Int(SecureRandom.number(below: UInt32(Self.letters.count)))]
-            }
+            (0..<Self.length).map { _ in Self.letters[Int(SecureRandom.number(below: count))] }
         )
     }
 
     /// Reads a code as a person may type it; `nil` if `typed` cannot be one.
     package init?(_ typed: String) {
         text = typed.prefix(40).uppercased().filter { $0 != "-" && !$0.isWhitespace }
-        guard text.count == 8, text.allSatisfy(Self.letters.contains) else { return nil }
+        guard text.count == Self.length, text.allSatisfy(Self.letters.contains) else { return nil }
     }
 
     package var description: String { "\(text.prefix(4))-\(text.suffix(4))" }
@@ -63,10 +63,10 @@ extension Accounts {
     ) async throws -> (code: LoginCode, secret: AccessToken, expires: Instant) {
         let secret = AccessToken.generate()
         var login = PendingLogin()
-        (login.tokenID, login.address) = (secret.digest.description, address)
-        (login.name, login.expires) = (
-            name.truncated(to: 100).sanitized, now() + Self.loginLifetime
-        )
+        login.tokenID = secret.digest.description
+        login.address = address
+        login.name = name.truncated(to: 100).sanitized
+        login.expires = now() + Self.loginLifetime
         return try await Ledger.retrying {
             let code = LoginCode()
             let expiry = LedgerWrite.expire(code.key, at: login.expires)

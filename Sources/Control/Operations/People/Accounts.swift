@@ -79,7 +79,7 @@ package struct Accounts: Sendable {
             let user = state.user ?? old
             let blank = User(["name": .of(user?.name)])
             // The entry reveals the former roles, so they too must all be in that tenant.
-            let hadNoRole = old.map { $0.roles.isEmpty && $0.clusterRole == nil } ?? true
+            let hadNoRole = old?.hasRole != true
             let only = hadNoRole || old?.onlyTenant == user?.onlyTenant ? user?.onlyTenant : nil
             let entry = AuditEntry(
                 action,
@@ -164,6 +164,7 @@ package struct Accounts: Sendable {
 }
 
 extension User {
+    var hasRole: Bool { clusterRole != nil || !roles.isEmpty }
     /// The single tenant that all of this user's rights are confined to, if any.
     var onlyTenant: String? { clusterRole == nil && roles.count == 1 ? roles.keys.first : nil }
 }

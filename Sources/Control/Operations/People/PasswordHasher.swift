@@ -8,6 +8,7 @@ internal import Vocabulary
 /// 64 MiB, and holds up no other request.
 actor PasswordHasher {
     static let shared = PasswordHasher()
+    private static let allowedLengths = 10...256
 
     private let loop = EventLoop(name: "passwords")
 
@@ -15,7 +16,7 @@ actor PasswordHasher {
 
     /// Validates and hashes a password; length is the only rule (NIST SP 800-63B, 5.1.1.2).
     func hash(_ password: String) throws -> String {
-        guard (10...256).contains(password.unicodeScalars.count) else {
+        guard Self.allowedLengths.contains(password.unicodeScalars.count) else {
             throw Problem.field("password", Problems.people.passwordLengthWrong())
         }
         guard let hash = Password.hash(password) else {

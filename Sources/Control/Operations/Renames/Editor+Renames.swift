@@ -32,7 +32,7 @@ extension Editor {
     ///
     /// `steps` has the edits of one commit, each with the record that it replaces.
     func stepWrites(for steps: [Replacement]) async throws -> [LedgerWrite] {
-        let renames = JobRenames(in: steps.map(\.0))
+        let renames = JobRenames(in: steps.map(\.edit))
         guard !renames.newNames.isEmpty else { return [] }
         var writes: [LedgerWrite] = []
         for case (let edit, let former?) in steps where edit.body != nil {

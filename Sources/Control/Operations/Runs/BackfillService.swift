@@ -35,8 +35,6 @@ package struct Backfill: Equatable, Sendable {
 package struct BackfillService: OperationService {
     package let editor: Editor
 
-    var runs: RunService { RunService(editor: editor) }
-
     /// A validated request, with the scheduled times that it selects.
     private struct Plan {
         let job: StoredJob

@@ -10,8 +10,6 @@ package import Vocabulary
 package struct DrainService: OperationService {
     package let editor: Editor
 
-    var runService: RunService { RunService(editor: editor) }
-
     /// Starts or stops draining a node; runs in progress continue.
     ///
     /// - Parameters:
@@ -41,11 +39,13 @@ package struct DrainService: OperationService {
             throw Problems.edits.noSuchNode(name, near)
         }
         let key = NodeDocument.key(of: name)
-        let present = expectation.requiresExactState ? try await editor.current(key) : nil
-        let version =
-            expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
-        if case .version? = version, present == nil {
-            throw Problems.edits.nodeNeverDrained(name)
+        var version: EditExpectation?
+        if expectation.requiresExactState {
+            let present = try await editor.current(key)
+            version = try expectation.edit(of: key, on: present)
+            if case .version? = version, present == nil {
+                throw Problems.edits.nodeNeverDrained(name)
+            }
         }
         let body = NodeDocument.body(isDraining: isDraining, deadline: deadline)
         let edit = Editor.put(body, as: key, expecting: version ?? .any)
@@ -69,21 +69,21 @@ package struct DrainService: OperationService {
             let node = NodeName(key.name)
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
-            let runs =
+            let open =
                 try await store.runs(filter)
                 + store.openTimerRuns(in: nil).filter { $0.node == node }
-            guard !runs.isEmpty, let drain = try await editor.current(key),
+            guard !open.isEmpty, let drain = try await editor.current(key),
                 NodeDocument.isDraining(drain.body)
             else { return }
             let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
             // A node hands over its Pods itself.
-            try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
+            try await open.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
                 let cause = "drain of \(node)"
                 let caller = Caller(onBehalfOf: drain.author, in: run.name.tenant, via: cause)
                 if case .approval? = try await editor.replica.jobSpec(of: run.key.job)?.task {
-                    try await runService.move(approval: run, as: caller)
+                    try await runs.move(approval: run, as: caller)
                 } else if isOverdue {
-                    _ = try await runService.kill(run.id, cancellingTimer: false, as: caller)
+                    _ = try await runs.kill(run.id, cancellingTimer: false, as: caller)
                 }
             }
         }

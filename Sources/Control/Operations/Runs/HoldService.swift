@@ -43,7 +43,7 @@ package struct HoldService: OperationService {
     ) -> (ObjectEdit, LedgerWrite) {
         let change: ObjectEdit.Change =
             reason.map { .put(body: ClusterHold.body(reason: $0), policy: nil) } ?? .delete
-        let uid = UID(RequestID.random.text)
+        let uid = Editor.newUID()
         let action = reason == nil ? "cluster.release" : "cluster.hold"
         let diff = reason.map { ["reason: \($0)"] } ?? []
         return (

@@ -11,7 +11,8 @@ package import Vocabulary
 package struct RepairService: OperationService {
     package let editor: Editor
 
-    var runs: RunService { RunService(editor: editor) }
+    /// How long a repeated request to retry is recognized.
+    private static let requestLifetime = Duration.seconds(900)
 
     /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
     ///
@@ -46,7 +47,7 @@ package struct RepairService: OperationService {
         if isAgain { diff.append("again: true") }
         var writes = audit(isInChain ? "chain.retry" : "job.start", name, by: caller, diff: diff)
         writes.append(.put(requestKey, JSON.bytes(.of(plan.attempt))))
-        writes.append(.expire(requestKey, at: clock.now + .seconds(900)))
+        writes.append(.expire(requestKey, at: clock.now + Self.requestLifetime))
         let outcome = try await runs.submit(.rerun(order), of: name, run: run.id, posting: writes)
         guard let attempt = outcome.attempt else {
             throw Problems.starts.jobOfRunDeleted(run.id, name)
@@ -73,14 +74,9 @@ package struct RepairService: OperationService {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
         let graph = try await runs.graph(around: run.name.name, as: caller)
-        let steps = try await runs.steps(in: graph, at: run.key.scheduledTime)
-        var plan = RetryPlanView(
-            outcome,
-            at: run.key.scheduledTime,
-            in: graph,
-            steps,
-            now: clock.now
-        )
+        let time = run.key.scheduledTime
+        let steps = try await runs.steps(in: graph, at: time)
+        var plan = RetryPlanView(outcome, at: time, in: graph, steps, now: clock.now)
         plan.warnings = outcome.caveats.map { caveat in
             switch caveat {
             case .conditionUnknown(let job): Reasons.warnings.conditionUnchecked(job)
@@ -203,13 +199,8 @@ package struct RepairService: OperationService {
         let (time, now) = (run.key.scheduledTime, clock.now)
         let key = RunKey(job: run.key.job, scheduledTime: time, attempt: attempt)
         let cause = Cause.manual(by: caller.name)
+        let claimed = PendingStartID(0)
         return waiting.first { $0.key.scheduledTime == time && $0.key.attempt == attempt }
-            ?? PendingStart(
-                id: PendingStartID(0),
-                key: key,
-                name: run.name,
-                cause: cause,
-                notBefore: now
-            )
+            ?? PendingStart(id: claimed, key: key, name: run.name, cause: cause, notBefore: now)
     }
 }

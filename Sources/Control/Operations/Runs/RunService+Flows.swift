@@ -59,7 +59,7 @@ extension RunService {
         guard task.admits(caller.name) else {
             throw Problems.starts.onlyApproversDecide(task.approvers.map(\.sanitized))
         }
-        guard reason.utf8.count <= 1_000 else {
+        guard reason.utf8.count <= MarkOptions.reasonBytes else {
             throw Problem.field("reason", Problems.starts.reasonTooLong())
         }
         let endings = Reasons.endings

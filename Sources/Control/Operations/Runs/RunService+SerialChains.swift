@@ -60,12 +60,8 @@ extension RunService {
     private func lostTime(after run: RunRecord) async throws -> Instant? {
         let (key, start) = (run.name, run.claimedAt)
         let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await store.skips(
-            of: record.uid,
-            from: start,
-            through: clock.now,
-            limit: 1_000
-        )
+        let now = clock.now
+        let skips = try await store.skips(of: record.uid, from: start, through: now, limit: 1_000)
         let timeline = try await editor.timeline(of: record, job)
         for skip in skips where skip.reason == .history {
             if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {

@@ -185,12 +185,8 @@ package struct RunService: OperationService {
         for pendingStart in pendingStarts {
             let diff = ["instant: \(pendingStart.key.scheduledTime)"]
             let entry = audit("job.cancel", pendingStart.name.name, by: caller, diff: diff)
-            let found = try await store.cancel(
-                pendingStart.id,
-                of: pendingStart.key.job,
-                by: author,
-                posting: entry
-            )
+            let (id, job) = (pendingStart.id, pendingStart.key.job)
+            let found = try await store.cancel(id, of: job, by: author, posting: entry)
             if let found { cancelled.append(found) }
         }
         return cancelled

@@ -40,6 +40,11 @@ package struct AuditPage: Sendable {
 
 /// Reads the audit log.
 package struct AuditService: OperationService {
+    private static let entriesAtOnce = 500
+    private static let readsPerPage = 20
+    /// The allowance for skew: numbers use the store's clock, and entries their master's.
+    private static let clockSkew = Duration.seconds(3_600)
+
     package let editor: Editor
 
     /// Reads one page, scanning at most 10,000 entries, so even a short page may have a next one.
@@ -48,19 +53,17 @@ package struct AuditService: OperationService {
         as caller: Caller
     ) async throws -> AuditPage {
         try caller.require(filter.isForAllTenants ? .governAccess : .readAudit)
-        // Allow for skew: numbers use the store's clock, and entries their master's.
-        let oldest = filter.from.map {
-            AuditEntry.firstNumber(at: $0 - .seconds(3_600))
-        }
+        let oldest = filter.from.map { AuditEntry.firstNumber(at: $0 - Self.clockSkew) }
         // Only cluster admins may see the entries of a removed tenant with the same name.
         let removal =
             caller.may(.governAccess) ? nil : try await editor.tenancy.removal(of: caller.tenant)
         let lowerBound = max(filter.after, oldest ?? 0, removal?.auditNumber ?? 0)
         var page = AuditPage(next: filter.before, head: filter.after)
         var budget = ByteBudget(PageLimits.bytes)
-        for _ in 0..<20 {
+        let limit = Self.entriesAtOnce
+        for _ in 0..<Self.readsPerPage {
             guard let before = page.next else { break }
-            let found = try await store.audit(after: lowerBound, before: before, limit: 500)
+            let found = try await store.audit(after: lowerBound, before: before, limit: limit)
             for (number, entry) in found {
                 if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry) {
                     let bytes = entry.diff.reduce(0) { $0 + $1.utf8.count }
@@ -71,7 +74,7 @@ package struct AuditService: OperationService {
                 }
                 (page.next, page.head) = (number, max(page.head, number))
             }
-            if found.count < 500 { page.next = nil }
+            if found.count < limit { page.next = nil }
         }
         return page
     }

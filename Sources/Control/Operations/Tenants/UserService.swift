@@ -109,11 +109,8 @@ package struct UserService: OperationService {
         _ caller: Caller
     ) throws -> User {
         if case .some(.some) = patch.app {
-            try editor.requireSupport(
-                for: .personalAccess,
-                "a role that is limited to an app",
-                of: user.name
-            )
+            let feature = "a role that is limited to an app"
+            try editor.requireSupport(for: .personalAccess, feature, of: user.name)
         }
         let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
         if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
@@ -132,9 +129,8 @@ package struct UserService: OperationService {
             state.user = changed
             let isLockedOut =
                 state.revoked.contains { ["password", "link"].contains($0) } && state.login.isLocked
-            let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty
             var code: LoginSecret?
-            if isLockedOut, hasRole, caller.canManage(changed) {
+            if isLockedOut, changed.hasRole, caller.canManage(changed) {
                 code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
             }
             let answer = ChangedUser(

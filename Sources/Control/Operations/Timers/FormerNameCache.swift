@@ -22,12 +22,7 @@ final class FormerNameCache: Sendable {
         let replica = editor.replica
         guard try await replica.record(key) == nil else { return key }
         // An invented tenant gets neither a read nor an entry.
-        let any = try await replica.records(
-            kind: .job,
-            tenant: key.tenant,
-            after: nil,
-            limit: 1
-        )
+        let any = try await replica.page(of: .job, in: key.tenant, after: nil, limit: 1)
         guard !any.isEmpty else { return key }
         let revision = await replica.position().revision
         let renames = try await read(key.tenant, at: revision, editor).task.value

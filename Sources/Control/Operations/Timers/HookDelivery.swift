@@ -78,10 +78,8 @@ package struct HookDelivery: Sendable {
     func evaluate(by hook: HookSpec, of spec: JobSpec, hasOldMembers: Bool = false) -> Evaluation {
         let problems = Problems.timers
         guard body.count <= TimerData.hookByteLimit else {
-            return .refused(
-                problems.hookBodyTooLarge(body.count, TimerData.hookByteLimit),
-                fallbackKey
-            )
+            let problem = problems.hookBodyTooLarge(body.count, TimerData.hookByteLimit)
+            return .refused(problem, fallbackKey)
         }
         // GitHub sends this once, when the webhook is made.
         if hook.scheme == .github, headers["x-github-event"] == "ping" {
@@ -156,20 +154,14 @@ package struct HookDelivery: Sendable {
         for (conditions, hasPatterns) in [(hook.only, false), (hook.onlyMatching, true)] {
             for (part, allowed) in conditions.sorted(by: { $0.key < $1.key })
             where document != nil || part.path == nil {
-                let found = text(of: part, document ?? .null)
-                if let found,
-                    allowed.contains(where: {
-                        hasPatterns ? found.matches(wildcards: $0) : found == $0
-                    })
-                {
-                    continue
+                let wanted = { allowed.joined(separator: ", ").truncated(to: 200) }
+                guard let found = text(of: part, document ?? .null) else {
+                    return Problems.timers.hookConditionMissing(part.text, wanted())
                 }
-                let wanted = allowed.joined(separator: ", ").truncated(to: 200)
-                let texts = Problems.timers
-                return (found == nil ? texts.hookConditionMissing : texts.hookConditionFailed)(
-                    part.text,
-                    wanted
-                )
+                let isMet = allowed.contains {
+                    hasPatterns ? found.matches(wildcards: $0) : found == $0
+                }
+                if !isMet { return Problems.timers.hookConditionFailed(part.text, wanted()) }
             }
         }
         return nil

@@ -43,7 +43,7 @@ package actor HookRecorder {
         key: TimerKey? = nil,
         _ reason: Reason?
     ) async {
-        let short = reason?.mappingTexts { $0.truncated(to: 400) }
+        let short = reason?.mappingTexts { $0.truncated(to: RejectionService.reasonBytes) }
         let entry = HookLog.Entry(at: editor.clock.now, key: key, reason: short)
         var queue = queues[job] ?? Queue(part: part)
         queue.pending.unsent = modified(queue.pending.unsent ?? HookLog()) {
@@ -119,9 +119,8 @@ package actor HookRecorder {
             for (key, result, entries) in lists {
                 var log = HookLog()
                 log.list(Self.entries(in: stored[key]) + entries, as: result)
-                writes.append(
-                    .setting(key, to: .array(log.entries[result, default: []].map(\.value)))
-                )
+                let kept = log.entries[result, default: []].map(\.value)
+                writes.append(.setting(key, to: .array(kept)))
             }
             try await ledger.post(writes)
             return attempts
@@ -171,9 +170,8 @@ package actor HookRecorder {
     }
 
     private nonisolated func allCounts() async throws -> [UID: [DeliveryResult: Int]] {
-        try await ledger.values(under: LedgerKind.deliveryCounts.prefix).reduce(into: [:]) {
-            all,
-            part in
+        let parts = try await ledger.values(under: LedgerKind.deliveryCounts.prefix)
+        return parts.reduce(into: [:]) { all, part in
             let job = UID(String(part.name.prefix { $0 != "/" }))
             all[job] = all[job, default: [:]].adding(stored: part.value)
         }

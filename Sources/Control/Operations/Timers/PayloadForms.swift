@@ -23,7 +23,6 @@ enum PayloadForm: String, Sendable {
 /// jobs, and keeps doing so.
 package struct PayloadForms: OperationService {
     private static let defaultKey = LedgerKind.payloadDefault.prefix
-    private static let objectsAtOnce = 200
 
     package let editor: Editor
 
@@ -119,19 +118,9 @@ package struct PayloadForms: OperationService {
         guard try await ledger.entries(in: profiles, limit: 1).isEmpty,
             try await ledger.bytes(MessageKeys.notifier) != nil
         else { return .exact }
-        var last: ObjectKey?
-        repeat {
-            let page = try await store.snapshot(after: last, limit: Self.objectsAtOnce).records
-            if page.contains(where: { $0.key.kind == .job }) { return .compact }
-            last = page.last?.key
-        } while last != nil
-        return .exact
+        return try await store.firstObject { $0.key.kind == .job } == nil ? .exact : .compact
     }
 
     private static func key(of job: UID) -> String { LedgerKind.payloadForm.key(job.text) }
     private static func value(of form: PayloadForm) -> Value { .string(form.rawValue) }
-}
-
-extension OperationService {
-    package var payloadForms: PayloadForms { PayloadForms(editor: editor) }
 }

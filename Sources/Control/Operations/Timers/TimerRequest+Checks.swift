@@ -104,10 +104,8 @@ extension TimerItem {
         // Different operations need different tokens, even with the same idempotency key and body.
         switch operation.known ?? .set {
         case .set:
-            change = TimerChange(
-                .set(try request.setting(in: context, requestToken: requestToken)),
-                key
-            )
+            let setting = try request.setting(in: context, requestToken: requestToken)
+            change = TimerChange(.set(setting), key)
             unused = TimerRequest()
         case .cancel:
             change = TimerChange(.cancel, key)

@@ -64,12 +64,8 @@ extension TimerService {
                 {
                     problem = Problems.timers.deliveryUnconfirmed(key.text, error.problem.reason)
                 }
-                await recordLoss(
-                    problem,
-                    of: progress.job,
-                    name,
-                    isVerified: progress.evaluation != nil
-                )
+                let isVerified = progress.evaluation != nil
+                await recordLoss(problem, of: progress.job, name, isVerified: isVerified)
             }
             throw [.notFound, .conflict].contains(error.problem.kind)
                 ? Problems.timers.noSuchHook() : error.problem.forSender
@@ -220,12 +216,8 @@ extension TimerService {
         {
             isVerified = ifValid { try verifier.verify(at: delivery.arrival) } != nil
         }
-        await recordLoss(
-            delivery.failure ?? OversizedDelivery.problem,
-            of: delivery.job,
-            delivery.name,
-            isVerified: isVerified
-        )
+        let problem = delivery.failure ?? OversizedDelivery.problem
+        await recordLoss(problem, of: delivery.job, delivery.name, isVerified: isVerified)
     }
 
     /// Evaluates again the refused webhook requests that `changes` have tried to retry or rerun.
@@ -271,9 +263,7 @@ extension TimerService {
         by spec: JobSpec
     ) -> TimerChange {
         guard let timer, let delivery = HookDelivery(keptIn: timer) else { return change }
-        let evaluation = spec.hook.map {
-            delivery.evaluate(by: $0, of: spec, hasOldMembers: false)
-        }
+        let evaluation = spec.hook.map { delivery.evaluate(by: $0, of: spec) }
         let resolution: TimerChange.Resolution =
             switch evaluation {
             case .accepted(let setting, let key): .accept(setting, key)
@@ -281,12 +271,10 @@ extension TimerService {
             case .refused(let problem, _): .refuse(problem.reason)
             case nil: .refuse(Problems.timers.hookRemoved())
             }
-        return modified(
-            TimerChange(.resolve(resolution, requestToken: timer.requestToken), change.key)
-        ) {
-            $0.expectedState = timer.state
-            $0.requestToken = change.requestToken ?? delivery.requestToken
-        }
+        var new = TimerChange(.resolve(resolution, requestToken: timer.requestToken), change.key)
+        new.expectedState = timer.state
+        new.requestToken = change.requestToken ?? delivery.requestToken
+        return new
     }
 }
 

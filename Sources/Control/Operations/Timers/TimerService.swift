@@ -14,6 +14,9 @@ package struct TimerService: OperationService {
     let timerBatcher: TimerBatcher
     let deliveries: HookRecorder
 
+    /// The most attempts to change the timers of a job that is being edited.
+    private static let attemptLimit = 4
+
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
     /// - Parameters:
@@ -58,6 +61,7 @@ package struct TimerService: OperationService {
         }
         let now = clock.now
         let firstToken = requestToken ?? SecureRandom.seed()
+        let isKeyed = requestToken != nil
         let job = caller.job(name)
         var changes: [TimerChange] = []
         let responses = try await changeTimers(of: job, as: caller, posting: writes) {
@@ -70,11 +74,7 @@ package struct TimerService: OperationService {
             changes = try items.enumerated().map { index, item in
                 let own = firstToken &+ UInt64(index)
                 do {
-                    return try item.change(
-                        in: context,
-                        requestToken: own,
-                        isKeyed: requestToken != nil
-                    )
+                    return try item.change(in: context, requestToken: own, isKeyed: isKeyed)
                 } catch { throw error.problem.rebased(from: "#", to: "#/items/\(index)") }
             }
             return changes
@@ -150,7 +150,7 @@ package struct TimerService: OperationService {
         _ changes: (JobSpec, ObjectRecord) async throws -> [TimerChange]
     ) async throws -> [TimerResponse] {
         var responses: [TimerResponse] = []
-        for attempt in 0..<4 {
+        for attempt in 0..<Self.attemptLimit {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord
             let wanted: [TimerChange]

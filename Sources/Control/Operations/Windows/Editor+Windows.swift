@@ -7,6 +7,9 @@ internal import Messages
 internal import Vocabulary
 
 extension Editor {
+    /// How far ahead a pause or silence may begin.
+    private static let planningHorizon = Duration.seconds(366 * 86_400)
+
     /// The windows of `tenant` that are not over, earliest first.
     func windows(in tenant: String) async throws -> [MaintenanceWindow] {
         try await ledger.values(under: MaintenanceWindow.prefix(of: tenant))
@@ -17,7 +20,7 @@ extension Editor {
 
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
     func requirePlannable(_ start: Instant, for subject: String) throws {
-        guard start <= clock.now + .seconds(366 * 86_400) else {
+        guard start <= clock.now + Self.planningHorizon else {
             throw Problem.field("from", Problems.starts.plannedTooFar(start))
         }
         try requireSupport(for: .scheduledPauses, "a future start time", of: subject)

@@ -153,7 +153,6 @@ private struct JobCatchUp: OperationService {
 
     /// Continues the chains that stopped at this downstream job because `window` had paused it.
     func resumeInterruptedChains() async throws {
-        let pauses = windows.pauses
         var overtaken: Instant?
         let history = try await windows.history(of: record, in: window)
         for span in history.spans(owedBy: window) {
@@ -162,7 +161,7 @@ private struct JobCatchUp: OperationService {
                 try await requireUnpaused()
                 try await requireWindow()
                 do {
-                    _ = try await windows.runs.retryChain(from: name, at: time, as: caller)
+                    _ = try await runs.retryChain(from: name, at: time, as: caller)
                 } catch  where error.problem.reason.code == ChainActionView.overtakenCode {
                     // This needs manual action, but a later scheduled time may still have its data.
                     overtaken = overtaken ?? time
@@ -184,7 +183,7 @@ private struct JobCatchUp: OperationService {
     private func requireUnpaused() async throws {
         if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(name) }
         guard !job.links.followers.isEmpty else { return }
-        for member in try await windows.backfills.chain(of: record)
+        for member in try await backfills.chain(of: record)
         where member.job?.pause(at: clock.now)?.until != nil {
             throw Problems.windows.awaitsPause(member.name)
         }
@@ -225,7 +224,7 @@ private struct JobCatchUp: OperationService {
         guard try await isUpstreamDone(behind: behind) else { return false }
         var deferredProblem: Problem?
         for options in owed + [unexplained].compactMap(\.self) {
-            let dryRun = try await windows.backfills.backfill(name, options, as: caller, .dryRun)
+            let dryRun = try await backfills.backfill(name, options, as: caller, .dryRun)
             let verdicts = dryRun.items.map(\.verdict)
             guard !verdicts.contains(.isUpcoming) else { return false }
             guard dryRun.next == nil else {
@@ -233,7 +232,7 @@ private struct JobCatchUp: OperationService {
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
-                try await windows.backfills.acceptedAt() >= window.plan.until
+                try await backfills.acceptedAt() >= window.plan.until
                 && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Problems.windows.historyUnknown(name, options.from, options.to)
@@ -245,7 +244,7 @@ private struct JobCatchUp: OperationService {
         for (number, options) in owed.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
             try await requireWindow()
-            _ = try await windows.backfills.backfill(name, options, as: caller, .change(id))
+            _ = try await backfills.backfill(name, options, as: caller, .change(id))
         }
         if let deferredProblem { throw deferredProblem }
         return true

@@ -11,9 +11,8 @@ package import Vocabulary
 package struct WindowService: OperationService {
     package let editor: Editor
 
-    var backfills: BackfillService { BackfillService(editor: editor) }
-    var pauses: PauseService { PauseService(editor: editor) }
-    var runs: RunService { RunService(editor: editor) }
+    /// The most jobs that one commit releases from a window.
+    private static let releasesPerCommit = 500
 
     /// The windows of `tenant` that are not over, earliest first, with only the jobs in `filter`.
     package func list(
@@ -100,7 +99,7 @@ package struct WindowService: OperationService {
             throw Problem.noSuch("window", id.shownAsID)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
-        for names in try await jobNames(of: window).slices(ofAtMost: 500) {
+        for names in try await jobNames(of: window).slices(ofAtMost: Self.releasesPerCommit) {
             try await release(names, from: window, as: caller)
         }
         let now = clock.now

@@ -32,6 +32,9 @@ struct DkronRequest {
     /// The number of executions per job that Dkron retains.
     static let keptRuns = 100
     static let outputBytes = 65_536
+    /// How Dkron writes a time that is not set.
+    static let zeroTime = "0001-01-01T00:00:00Z"
+    private static let restoredJobLimit = 1_000
 
     let member: CompatMember
     let call: CompatCall
@@ -168,7 +171,8 @@ struct DkronRequest {
             fields.dropFirst(call.request.query.count).map(\.name).filter { $0 != "file" }
         )
         let file = fields.first { $0.name == "file" }?.value ?? ""
-        guard let documents = JSON.parseIfValid(Array(file.utf8))?.array, documents.count <= 1_000
+        guard let documents = JSON.parseIfValid(Array(file.utf8))?.array,
+            documents.count <= Self.restoredJobLimit
         else { throw Problems.compat.dkronBackupMalformed() }
         let jobs = documents.map(DkronJob.translate(_:))
         let order = jobs.parentsFirst

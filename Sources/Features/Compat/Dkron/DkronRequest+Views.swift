@@ -57,7 +57,7 @@ extension DkronRequest {
                     "id": .string(view.text("name")),
                     "dependent_jobs": try await children(of: job),
                     "disabled": .bool(job.isDisabledForDkron),
-                    "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
+                    "next": .string(next?.description ?? Self.zeroTime),
                     "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" }
                         ?? "",
                     "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
@@ -82,12 +82,13 @@ extension DkronRequest {
         var views: [Value] = []
         for run in runs {
             let output = run.state.isOpen ? "" : await logs.output(of: run, limit: Self.outputBytes)
+            let view = Self.view(
+                run,
+                output: String(decoding: output.utf8.suffix(limit), as: UTF8.self)
+            )
+            let isTruncated = output.utf8.count > min(limit, Self.outputBytes)
             views.append(
-                Self.view(run, output: String(decoding: output.utf8.suffix(limit), as: UTF8.self))
-                    .with([
-                        "job_name": .string(name),
-                        "output_truncated": .bool(output.utf8.count > min(limit, Self.outputBytes)),
-                    ])
+                view.with(["job_name": .string(name), "output_truncated": .bool(isTruncated)])
             )
         }
         return views
@@ -98,7 +99,7 @@ extension DkronRequest {
             "id": .string("\(run.claimedAt.unixMilliseconds)000000-\(run.node)"),
             "job_name": .string(run.name.name), "node_name": .string(run.node.text),
             "started_at": .of(run.claimedAt),
-            "finished_at": .string(run.finishedAt?.description ?? "0001-01-01T00:00:00Z"),
+            "finished_at": .string(run.finishedAt?.description ?? Self.zeroTime),
             "success": .bool(run.state.isSuccessful), "output": .string(output),
             "group": .integer(run.key.scheduledTime.unixMilliseconds &* 1_000_000),
             "attempt": .of(run.key.attempt),
@@ -110,6 +111,7 @@ extension DkronRequest {
             "id": .string(member.name.text), "Name": .string(member.name.text),
             "Addr": .string(SocketAddress.split(member.httpAddress)?.host ?? ""),
             "Tags": .object(TagFilter(for: caller).tags(of: member).mapValues(Value.string)),
+            // Serf's numbers for an alive and a failed member.
             "Status": member.isPresent ? 1 : 4,
         ]
     }

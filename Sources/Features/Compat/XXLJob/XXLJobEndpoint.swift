@@ -16,6 +16,8 @@ internal import Vocabulary
 ///
 /// - SeeAlso: XXL-JOB 2.2 to 3.4, "RESTful API".
 struct XXLJobEndpoint: Endpoint {
+    /// The longest address, token, name or title.
+    static let textBytes = 255
     /// The known fields of registrations and callbacks; `logDateTim` is XXL-JOB's own spelling.
     private static let protocolFields = [
         "registryGroup", "registryKey", "registryValue", "logId", "logDateTim", "logDateTime",
@@ -62,7 +64,7 @@ struct XXLJobEndpoint: Endpoint {
     /// Throws unless `address` is a valid executor address.
     static func check(_ address: String, in field: String) throws {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
-            address.utf8.count <= 255,
+            address.utf8.count <= textBytes,
             address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
         else { throw Problem.field(field, Problems.compat.executorAddressInvalid()) }
     }
@@ -86,7 +88,7 @@ struct XXLJobEndpoint: Endpoint {
             throw Problem.field("registryKey", Problems.compat.appNameInvalid(AppName.form))
         }
         try Self.check(address, in: "registryValue")
-        guard (token?.utf8.count ?? 0) <= 255 else {
+        guard (token?.utf8.count ?? 0) <= Self.textBytes else {
             throw Problem.field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
         try await member.registry.register(address, token: token, of: app, as: caller)
@@ -114,12 +116,7 @@ struct XXLJobEndpoint: Endpoint {
     }
 
     /// The runs whose ends are not known yet, by log id.
-    private func runs(
-        among ids: Set<Int64>,
-        _ caller: Caller
-    ) async throws -> [Int64:
-        RunRecord]
-    {
+    private func runs(among ids: Set<Int64>, _ caller: Caller) async throws -> [Int64: RunRecord] {
         var runs = try await member.openRuns(in: caller.tenant)
         if !ids.isSubset(of: runs.map { ExecutorTask.logID(of: $0.id) }) {
             let lost = RunFilter.matching(tenant: caller.tenant, states: [.lost], limit: 1_000)

@@ -64,10 +64,10 @@ extension XXLJobForms {
         group.name = form.text("appname")
         group.title = form.text("title")
         try caller.require(.editJob)
-        guard AppName.isValid(app), group.name.utf8.count <= 255 else {
+        guard AppName.isValid(app), group.name.utf8.count <= XXLJobEndpoint.textBytes else {
             throw Problem.field("appname", Problems.compat.appNameNeeded(AppName.form))
         }
-        guard group.title.utf8.count <= 255 else {
+        guard group.title.utf8.count <= XXLJobEndpoint.textBytes else {
             throw Problem.field("title", Problems.compat.accessTokenTooLong())
         }
         if hasManualAddresses {

@@ -61,6 +61,7 @@ extension XXLJobForms {
         filter.job = wanted.count == 1 ? wanted[0].record.uid : nil
         (filter.from, filter.through) = try await span(form.text("filterTime"))
         let rows = try await member.runs(filter).compactMap { run -> Value? in
+            // XXL-JOB's `logStatus` and `handleCode` for running, succeeded and failed.
             let (status, code) =
                 run.state.isOpen ? (3, 0) : run.state.isSuccessful ? (1, 200) : (2, 500)
             guard let entry = entries[run.key.job], matchesNumber("logStatus", status) else {
