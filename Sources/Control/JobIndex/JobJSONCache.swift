@@ -1,5 +1,3 @@
-// A cache of jobs' JSON, since most of a listing is unchanged when it is requested again.
-
 package import API
 package import CronEval
 internal import Fields
@@ -7,7 +5,7 @@ internal import Manifests
 internal import Synchronization
 package import Vocabulary
 
-/// Caches the JSON of each job, with the inputs that it was built from.
+/// Caches the JSON of each job, since most of a listing is unchanged when it is requested again.
 package final class JobJSONCache: Sendable {
     /// The size from which a job's JSON is not cached.
     private static let entryBytes = 16_384

@@ -1,5 +1,3 @@
-// A bounded choice among the jobs of several tenants.
-
 internal import Vocabulary
 
 /// Chooses at most `limit` of the jobs that are added, whatever their order; pure.

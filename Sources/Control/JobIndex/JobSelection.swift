@@ -1,9 +1,7 @@
-// One page out of many jobs, in any order, without sorting them all.
-
 package import API
 package import Vocabulary
 
-/// Selects the first jobs after a cursor, out of all jobs that are added; pure.
+/// Selects the first jobs after a cursor from all that are added, without sorting them all; pure.
 package struct JobSelection {
     private typealias SortKey = (time: Int64, key: ObjectKey)
 

@@ -1,8 +1,6 @@
-// The fields of a job that filtering and sorting use.
-
 package import Vocabulary
 
-/// The few fields of a job that a master holds in memory, with strings in lower case.
+/// The fields of a job that a master holds in memory to filter and sort, strings in lower case.
 ///
 /// It is a class because a filter visits all jobs, and copying each would touch all its strings.
 package final class JobSummary: Sendable {

@@ -1,5 +1,3 @@
-// Each job's newest run and success, without asking the store about every job each time.
-
 package import LockLease
 internal import Operations
 package import Vocabulary

@@ -1,9 +1,7 @@
-// Counts the starts in each interval of a time range; pure.
-
 package import CronEval
 package import Vocabulary
 
-/// Counts the starts of jobs in intervals of equal length.
+/// Counts the starts of jobs in intervals of equal length; pure.
 package struct LoadTable {
     package struct Interval: Equatable {
         package let span: Range<Instant>

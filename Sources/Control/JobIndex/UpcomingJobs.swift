@@ -1,5 +1,3 @@
-// An index of all jobs' next runs, which avoids evaluating every schedule for each query.
-
 internal import CronEval
 package import Gossip
 package import JobList
@@ -8,7 +6,7 @@ package import Operations
 internal import Platform
 package import Vocabulary
 
-/// An index of jobs by next due time, built on first use.
+/// An index of jobs by next due time, built on first use, so that queries evaluate few schedules.
 ///
 /// Building it reads the job list once and evaluates every job. After that, a query pays only for
 /// the edits since the last query, one evaluation for each job that has been due since, and one

@@ -1,9 +1,7 @@
-// Jobs in the order in which they are due next; pure.
-
 package import Gossip
 package import Vocabulary
 
-/// The jobs of one tenant, ordered by next due time.
+/// The jobs of one tenant, ordered by next due time; pure.
 ///
 /// Memory grows with the jobs: a name, a uid and a time each. Updates and removals leave stale
 /// entries in the heap, which are skipped. Once those outnumber the jobs, the heap is rebuilt.

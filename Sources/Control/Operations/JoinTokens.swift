@@ -1,5 +1,3 @@
-// The stored credentials with which hosts join a cluster without a person.
-
 package import API
 internal import Documents
 internal import Fields
@@ -7,7 +5,9 @@ package import LockLease
 internal import Sealing
 internal import Vocabulary
 
-/// Reads and writes join tokens, always in the store itself, so that a revocation is immediate.
+/// The credentials with which hosts join a cluster without a person.
+///
+/// They are always read from the store itself, so that a revocation is immediate.
 package struct JoinTokens: Sendable {
     private static let digestField = "digest"
 

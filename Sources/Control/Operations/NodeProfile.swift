@@ -1,4 +1,4 @@
-// The tags and state that a node stores for as long as its session (its lease in the store) lasts.
+// The tags and state that a node stores for as long as its session lasts.
 
 package import Fields
 package import LockLease

@@ -1,5 +1,3 @@
-// What all services have in common.
-
 internal import LockLease
 internal import Vocabulary
 

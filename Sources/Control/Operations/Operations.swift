@@ -19,13 +19,7 @@ package struct Operations: OperationService {
     package let deliveries: HookRecorder
     let rejectionTally = RejectionTally()
 
-    /// - Parameters:
-    ///   - store: The store that changes are committed to.
-    ///   - replica: This member's copy of the job list.
-    ///   - tailer: Applies other members' commits to the replica.
-    ///   - zones: The time zones for parsing schedules.
-    ///   - clock: The source of timestamps for edits.
-    ///   - fleet: The nodes to notify of changes.
+    /// Creates a member's operations; `tailer` applies other members' commits to `replica`.
     package init(
         store: any LeaseStore,
         replica: Replica,

@@ -1,8 +1,6 @@
-// Fixed per-tenant limits on small objects.
-
 internal import Vocabulary
 
-/// Collections that members read in full, and that are therefore limited even without a quota.
+/// Fixed per-tenant limits on what members read in full, which apply even without a quota.
 package enum TenantLimit: String, CaseIterable, Sendable {
     /// Includes acknowledgements.
     case silences

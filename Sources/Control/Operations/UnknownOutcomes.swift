@@ -1,5 +1,3 @@
-// Repeats a commit whose outcome the store could not report.
-
 internal import LockLease
 
 /// Runs the idempotent `commit`, up to five times while the store cannot report its outcome.

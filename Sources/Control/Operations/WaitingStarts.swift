@@ -14,13 +14,9 @@ package enum WaitingStarts {
 extension RunService {
     /// Rejects manual or backfill starts that would take `job` over ``WaitingStarts/limit``.
     ///
-    /// Concurrent requests are not counted against each other.
+    /// Concurrent requests are not counted against each other. If not all `requested` starts would
+    /// fit, `count` is called for the number of them that would be queued.
     ///
-    /// - Parameters:
-    ///   - job: The job to start.
-    ///   - requested: The number of starts requested.
-    ///   - count: Returns how many of them would be queued. It is called only if not all would fit.
-    /// - Throws: If the limit would be exceeded.
     /// - Complexity: One read of the store, O(pending starts of the job).
     func requireQueueCapacity(
         of job: ObjectRecord,

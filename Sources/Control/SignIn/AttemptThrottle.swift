@@ -1,8 +1,6 @@
-// Throttles password guessing.
-
 internal import Vocabulary
 
-/// Exponential backoff for failed sign-in attempts, up to a bound; pure.
+/// Throttles password guessing by exponential backoff, up to a bound; pure.
 ///
 /// One address that tries one name waits five minutes at most. A name that is tried from many
 /// addresses, or an address that tries many names, waits ten seconds at most, because legitimate

@@ -1,5 +1,3 @@
-// HTML with automatic escaping.
-
 /// An HTML literal that escapes interpolated values, unless they are HTML themselves.
 struct HTML: Sendable, ExpressibleByStringInterpolation, StringInterpolationProtocol {
     typealias StringInterpolation = Self

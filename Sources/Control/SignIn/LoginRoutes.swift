@@ -1,5 +1,3 @@
-// The routes behind `rota login`: a command line asks for a token, and a user approves that.
-
 internal import API
 internal import Fields
 internal import HTTPService
@@ -10,7 +8,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// `/v1/logins`, and the page `/device`.
+/// Serves `rota login`: it asks for a token at `/v1/logins`, and a user approves at `/device`.
 struct LoginRoutes: Sendable {
     static let pagePath = "/device"
 

@@ -1,5 +1,3 @@
-// The plain pages: signing in, invitations, errors. They need no script.
-
 internal import API
 internal import HTTPService
 internal import MemberAPI
@@ -7,7 +5,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// Writes pages for one request, in English or Chinese as its browser prefers.
+/// Writes the script-free pages for one request, in English or Chinese as its browser prefers.
 struct Page {
     private static let style: HTML = """
         :root { color-scheme: light dark; font: 16px/1.5 Inter, system-ui, sans-serif;

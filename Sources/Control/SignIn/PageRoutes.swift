@@ -1,5 +1,3 @@
-// The browser routes that turn a form, a link or a single sign-on into a session.
-
 internal import API
 internal import Fields
 internal import HTTPService
@@ -7,7 +5,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `/sign-in`, `/welcome`, `/sso` and `/device`.
+/// Turns a form, a link or a single sign-on into a browser's session.
 struct PageRoutes: Sendable {
     /// Holds the secret of a single sign-on while the browser is at the provider.
     private static let flowCookie = "__Host-rota-sso"

@@ -1,5 +1,3 @@
-// Authenticates requests to a master by token or session cookie.
-
 internal import API
 package import HTTPService
 internal import LockLease
@@ -11,7 +9,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Authenticates callers and opens their sessions.
+/// Authenticates requests to a master by token or session cookie, and opens sessions.
 package final class Sessions: Sendable {
     /// How browsers reach this master.
     package struct Site: Sendable {

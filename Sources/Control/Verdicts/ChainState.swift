@@ -1,9 +1,7 @@
-// Finds the job that holds up a chain, and that job's own obstacle; pure.
-
 package import LockLease
 package import Vocabulary
 
-/// The unfinished work of a first job and of the jobs that run after it.
+/// The unfinished work of a chain, which shows the job that holds it up and why; pure.
 package struct ChainState: Sendable {
     /// One job of the chain.
     package struct Step: Sendable {

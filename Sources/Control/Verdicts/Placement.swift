@@ -1,10 +1,8 @@
-// Predicts which node would run a job, from this master's view of the members.
-
 internal import Membership
 package import Gossip
 package import Vocabulary
 
-/// The nodes in order of preference for a job, each with the reason if it is ineligible.
+/// A master's prediction of which nodes would run a job, and why the others are ineligible.
 package struct Placement: Equatable, Sendable {
     package struct Place: Equatable, Sendable {
         package let node: NodeName

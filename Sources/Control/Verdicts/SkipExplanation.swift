@@ -1,11 +1,9 @@
-// Explains a skip: its reason, the responsible setting, and how to avoid it.
-
 internal import API
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Why a scheduled time did not run.
+/// Why a scheduled time did not run, which setting is responsible, and how to avoid it.
 struct SkipExplanation {
     let verdict: WhyVerdict
     let reason: Reason

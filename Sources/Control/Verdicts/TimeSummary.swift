@@ -1,11 +1,9 @@
-// Shortens the `rota why` report of one scheduled time to an entry of the job's history.
-
 internal import API
 internal import Fields
 internal import LockLease
 internal import Vocabulary
 
-/// The outcome of one scheduled time, with its cause in the words of ``WhyReport``.
+/// The ``WhyReport`` of one scheduled time, shortened to an entry of the job's history.
 struct TimeSummary {
     private typealias Outcome = HistoryEntryView.Outcome
 

@@ -1,11 +1,9 @@
-// The inputs from which `rota why` explains whether and why a job ran.
-
 package import LockLease
 internal import Manifests
 package import Vocabulary
 internal import Operations
 
-/// Everything known about one scheduled time of one job.
+/// Everything known about one scheduled time of one job, from which `rota why` explains it.
 package struct WhyFacts: Sendable {
     /// How the time relates to the schedule that the job had then.
     package enum DueStatus: Equatable, Sendable {

@@ -13,12 +13,7 @@ package struct CompatAPI: Sendable {
     private let member: CompatMember
     private let endpoints: [CompatName: any Endpoint]
 
-    /// - Parameters:
-    ///   - settings: The enabled endpoints, and the member's name.
-    ///   - services: The member's store, replica and gossip.
-    ///   - operations: The operations that the endpoints call.
-    ///   - logs: Reads the logs of runs, and has the client for calls to other members.
-    ///   - admit: Applies the rate limit to a call.
+    /// Creates the endpoints that `settings` enables; `admit` applies the rate limit to a call.
     package init(
         _ settings: MemberSettings,
         _ services: MemberServices,

@@ -1,5 +1,3 @@
-// The Healthchecks-compatible ping API.
-
 internal import API
 internal import HTTPService
 internal import Imports

@@ -1,5 +1,3 @@
-// UUIDs, as other schedulers' clients expect them.
-
 internal import Sealing
 
 /// Generates unguessable UUIDs.

@@ -1,10 +1,8 @@
-// Extracts a password from a client's URL, so that it never appears in a job.
-
 internal import Imports
 internal import Manifests
 internal import Vocabulary
 
-/// Splits `user:password@` off a URL, so that the password can be stored as the job's secret.
+/// Splits `user:password@` off a URL, so that the password is stored as a secret, not in the job.
 struct URLPassword {
     /// The URL without user and password.
     let bare: String

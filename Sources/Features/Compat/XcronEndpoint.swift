@@ -1,5 +1,3 @@
-// Implements the HTTP API of xcron, a scheduler that calls URLs at given times.
-
 internal import API
 internal import Documents
 internal import HTTPService
@@ -11,7 +9,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Serves xcron's `createTask`, `deleteTask` and `queryTask` calls.
+/// Serves the HTTP API of xcron, a scheduler that calls URLs at given times.
 ///
 /// A one-time task is stored as a timer of a shared job if possible. Any other task becomes a job
 /// of its own, named `xcron/ID`.

@@ -1,4 +1,4 @@
-// Stores one-time tasks of the xcron scheduler's API as timers (one-off starts of a shared job).
+// Stores one-time tasks of the xcron scheduler's API as timers of shared jobs.
 
 internal import API
 internal import Documents

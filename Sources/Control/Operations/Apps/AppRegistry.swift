@@ -1,11 +1,9 @@
-// The stored state of applications: their executors, and which hosts are drained.
-
 package import JobList
 internal import LockLease
 internal import Sealing
 package import Vocabulary
 
-/// Stores each app's executors (processes that run jobs by XXL-JOB's protocol) and drained hosts.
+/// Stores each app's executors and drained hosts.
 package struct AppRegistry: OperationService {
     /// An XXL-JOB executor that has registered within the last 90 s, or was entered manually.
     package struct Executor: Sendable {

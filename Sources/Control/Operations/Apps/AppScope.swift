@@ -1,5 +1,3 @@
-// The job fields that a token restricted to one app may write.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
@@ -86,14 +84,9 @@ struct AppScope {
         throw refusal(job, Problems.apps.mayNotWrite(field))
     }
 
-    /// Throws if changing the spec from `old` to `new` exceeds this scope.
+    /// Throws for the first field in which changing `old` to `new` exceeds this scope.
     ///
-    /// - Parameters:
-    ///   - old: The current spec; `nil` for a new job.
-    ///   - new: The requested spec.
-    ///   - job: The job's name.
-    ///   - others: The existing jobs that `old` or `new` comes after, by name.
-    /// - Throws: An error for the first field that is refused.
+    /// `old` is `nil` for a new job. `others` has the existing jobs that either spec comes after.
     func requireAllowed(
         from old: JobSpec?,
         to new: JobSpec,

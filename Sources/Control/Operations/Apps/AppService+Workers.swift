@@ -1,4 +1,4 @@
-// Pauses an app (a program that runs jobs in its own worker processes), and drains its hosts.
+// Pauses an app, and drains its hosts.
 
 internal import JobList
 internal import LockLease

@@ -1,5 +1,3 @@
-// Jobs that an application's code declares.
-
 package import API
 internal import Documents
 internal import Fields

@@ -1,15 +1,13 @@
-// All that is stored about the declarations of one app.
-
 internal import API
 internal import Fields
 internal import LockLease
 internal import Vocabulary
 
-/// The stored state of an app, a program whose workers send (declare) the jobs its code defines.
+/// All that is stored about the declarations of one app.
 ///
-/// This holds the app's entries in the ledger, the store's key-value area, as they were read and
-/// with the changes made since. They are separate entries because they change at different rates,
-/// and because nodes of earlier releases drop the fields that they do not know.
+/// This holds the app's ledger entries as they were read, with the changes made since. They are
+/// separate entries because they change at different rates, and because nodes of earlier releases
+/// drop the fields that they do not know.
 struct AppState {
     /// The present name of a renamed job, and the build that gave up the former name.
     struct NewName: Document, Equatable {

@@ -29,7 +29,7 @@ extension DeclarationAttempt {
 
     /// Warns of alert policies and jobs that still use a former name.
     ///
-    /// If jobs exist under both names and the old one takes timers (one-off starts) but has no
+    /// If jobs exist under both names and the old one takes timers but has no
     /// schedule or `after`, it stays declared so that its timers still run. Every declaration
     /// repeats these checks, since an outdated manifest may take a new name out of a policy.
     mutating func reviewFormerNames() async throws {

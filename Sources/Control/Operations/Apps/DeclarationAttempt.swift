@@ -1,5 +1,3 @@
-// Applies one declaration to an app's jobs, and stores what came of it.
-
 internal import API
 internal import Fields
 internal import LockLease

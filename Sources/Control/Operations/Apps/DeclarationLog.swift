@@ -1,11 +1,9 @@
-// Which processes of an app have declared what, and whose definition of a job is in force; pure.
-
 internal import API
 internal import Documents
 internal import Fields
 internal import Vocabulary
 
-/// The recent declarations of one app: the lists of jobs that its worker processes have sent.
+/// The recent declarations of one app, and whose definition of each job is in force; pure.
 ///
 /// A process owns a job if its declaration has the job as `applied`. While an owner is alive,
 /// another definition from the same build (code version) is not applied, and is `contested`. A

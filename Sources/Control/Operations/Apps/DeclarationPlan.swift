@@ -1,5 +1,3 @@
-// Plans the edits that make an application's stored jobs match the definitions in its code.
-
 internal import API
 internal import Fields
 internal import Gossip
@@ -7,7 +5,7 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The edits that result from one declaration: the list of jobs that an app's process sends.
+/// The edits that make an app's stored jobs match one declaration.
 struct DeclarationPlan {
     typealias Outcome = DeclarationView.Outcome
 

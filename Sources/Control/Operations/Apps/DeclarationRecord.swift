@@ -1,10 +1,8 @@
-// The stored record of one declaration: who has sent it, and what came of it.
-
 internal import API
 internal import Fields
 internal import Vocabulary
 
-/// A list of jobs that one build (version) of an app's code defines, and the workers that sent it.
+/// The stored record of one declaration: who has sent it, and what came of it.
 ///
 /// All processes that send exactly the same list share one record. A job is contested if another
 /// process of the build defines it differently, and superseded if a newer definition is in force.

@@ -1,5 +1,3 @@
-// Tracks which jobs an app's code still defines, from the lists that its processes send (declare).
-
 internal import Fields
 internal import Vocabulary
 

@@ -1,10 +1,8 @@
-// A job's spec as the code has declared it, and the oldest build that can run it; pure.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// A job's spec from an app's code, with the oldest build (code version) that may run the job.
+/// A job's spec from an app's code, with the oldest build that may run the job; pure.
 ///
 /// That is the build that last changed the job's payload or parameters, which older workers might
 /// not understand. It becomes the job's `worker.build`, unless the code sets that field itself.

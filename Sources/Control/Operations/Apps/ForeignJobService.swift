@@ -1,5 +1,3 @@
-// Jobs that come through another scheduler's API.
-
 internal import Documents
 internal import Fields
 internal import LockLease

@@ -1,12 +1,9 @@
-// Which processes of an app are alive, according to the nodes; pure.
-
 package import API
 internal import Vocabulary
 
-/// The combined reports of all nodes about the workers of one app.
+/// Which workers of one app are alive, according to the reports of all nodes; pure.
 ///
-/// A worker is a process of an application that fetches runs from the nodes. It regularly sends
-/// (declares) the jobs that its code defines, and its build is that code's version number.
+/// A worker's build is the version number of the app's code that it runs.
 package struct LiveWorkers: Sendable {
     /// The value to use without reports, under which every worker may be alive.
     package static let unknown = Self([], isStarting: true)

@@ -1,10 +1,8 @@
-// Which spec counts when processes of one build declare a job differently.
-
 internal import Documents
 internal import Fields
 internal import Vocabulary
 
-/// Tracks the differing specs that workers of one app build have sent (declared) for one job.
+/// Decides which spec counts when workers of one build declare a job differently.
 ///
 /// This is only for libraries that send no process name. A new spec applies at once: the worker may
 /// have restarted with new code. If the earlier spec is sent again, it wins until it stops coming.

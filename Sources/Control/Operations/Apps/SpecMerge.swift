@@ -1,8 +1,6 @@
-// Merges a job's definition in an application's code with the changes that users have made since.
-
 internal import Vocabulary
 
-/// A three-way merge, field by field, in which people's changes win.
+/// Merges a job's spec in an app's code with users' changes, field by field; those changes win.
 struct SpecMerge: Equatable {
     private(set) var spec: Value = [:]
     /// The fields in which the job differs from the code because a user has changed them.
@@ -25,10 +23,7 @@ struct SpecMerge: Equatable {
 
     /// Restores what code may not remove: the `after` jobs and the pool from outside the app.
     ///
-    /// - Parameters:
-    ///   - jobs: The outside jobs, with the outcomes required of them.
-    ///   - pool: The outside pool, if the job is in one.
-    ///   - priority: The job's priority in that pool.
+    /// `jobs` has the outcomes required of them, and `priority` is the job's priority in `pool`.
     mutating func keepGranted(after jobs: [String: RequiredOutcome], pool: String?, priority: Int) {
         var granted: [String: Value] = [:]
         var after = Self.outcomes(in: spec["after"])

@@ -1,9 +1,7 @@
-// The identity and roles of an operation's caller.
-
 package import LockLease
 package import Vocabulary
 
-/// An authenticated user or program, independent of the interface that it uses.
+/// An authenticated user or program with its roles, independent of the interface that it uses.
 package struct Caller: Equatable, Sendable {
     /// The caller's identity in the audit log.
     package var source: AuditSource

@@ -1,8 +1,6 @@
-// The single table of permissions and the roles that they require.
-
 package import Vocabulary
 
-/// A permission that an operation requires.
+/// A permission that an operation requires; this is the only table of the roles that have it.
 package enum Permission: CaseIterable, Sendable {
     case pauseJob
     case resumeJob

@@ -1,14 +1,12 @@
-// Reads the whole store for a backup, a page at a time, while the cluster keeps running.
-
 package import LockLease
 internal import Manifests
 internal import Messages
 package import Vocabulary
 
-/// Reads the store's part of a backup; it is stateless, so any master can serve the next page.
+/// Reads a running cluster's store for a backup; it is stateless, so any master can serve a page.
 ///
 /// Read the objects first, then the skips, then the runs. The backup then has a run or a skip for
-/// every scheduled time up to a job's saved cursor (its last decided time), even as jobs run.
+/// every scheduled time up to a job's saved cursor, even as jobs run.
 package struct Backup: OperationService {
     /// Where a page of skips begins.
     package struct SkipCursor: Equatable, Sendable {

@@ -1,5 +1,3 @@
-// The entry points for backups and restores.
-
 internal import Vocabulary
 
 /// Backs up and restores a cluster.

@@ -8,9 +8,8 @@ package import Vocabulary
 
 /// Writes the store's part of a restore; every step can be repeated, through any master.
 ///
-/// Add the ledger (key-value records such as users), runs and skipped times first, and then the
-/// objects in the order of the backup, since a job starts as soon as it exists. Timers (one-off
-/// starts) come last. A saved job's `cursor` is the time up to which its schedule was handled.
+/// Add the ledger, runs and skipped times first, and then the objects in the order of the backup,
+/// since a job starts as soon as it exists. Timers come last.
 package struct Restore: OperationService {
     /// The key of the marker object that exists during a restore.
     ///

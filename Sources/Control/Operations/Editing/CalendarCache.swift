@@ -1,11 +1,9 @@
-// A cache of the calendars in this member's replica, which decodes each version once.
-
 package import CronEval
 package import JobList
 internal import Manifests
 package import Vocabulary
 
-/// Provides decoded calendars for computing due times, and finds the jobs that use a calendar.
+/// Decodes each version of the replica's calendars once, and finds the jobs that use a calendar.
 package actor CalendarCache {
     private static let limit = 1_000
     /// The bytes that appear in the body of every job that uses a calendar.

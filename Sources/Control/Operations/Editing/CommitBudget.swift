@@ -1,5 +1,3 @@
-// How much one edit may write and replace.
-
 internal import Manifests
 internal import Vocabulary
 

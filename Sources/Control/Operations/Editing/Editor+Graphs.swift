@@ -1,4 +1,4 @@
-// Edits of jobs that depend on others (`after`), or share a concurrency limit (a pool).
+// Edits of jobs that depend on others (`after`), or share a pool.
 
 internal import Documents
 internal import Gossip

@@ -1,4 +1,4 @@
-// Limits edits of a job's jitter (start delay): delayed runs need the old values, and few are kept.
+// Limits edits of a job's jitter: delayed runs need the old values, and few are kept.
 
 internal import CronEval
 internal import LockLease

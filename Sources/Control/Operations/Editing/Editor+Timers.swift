@@ -1,4 +1,4 @@
-// The checks on edits that affect timers (one-off starts of a job) and pool rate limits.
+// The checks on edits that affect timers and pool rate limits.
 
 internal import Documents
 internal import Fields

@@ -1,5 +1,3 @@
-// The features that an edit may add only when every member supports them.
-
 internal import Documents
 internal import Fields
 internal import Gossip
@@ -8,7 +6,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Something in an object's body that members of earlier releases cannot handle.
+/// Something in an object's body that an edit may add only when every member supports it.
 struct GatedFeature: Sendable {
     private static let newNames =
         "fill_names, the local time in a template, or a timer in a message"

@@ -1,10 +1,8 @@
-// Parses and checks the job specs of one request.
-
 internal import CronEval
 internal import Manifests
 internal import Vocabulary
 
-/// Reads job specs, loading each of a tenant's calendars once, however many jobs name it.
+/// Parses and checks the job specs of one request, loading each calendar only once.
 ///
 /// The total size of the loaded calendars is limited. The first job that loads any may exceed the
 /// limit, so that a request with a single job never fails for this reason.

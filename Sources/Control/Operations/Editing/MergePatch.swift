@@ -1,10 +1,8 @@
-// JSON merge patches, as defined by RFC 7396.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// JSON merge patch.
+/// JSON merge patches, as defined by RFC 7396.
 enum MergePatch {
     /// Returns the encoded `document` with `patch` applied, taking shorthand values into account.
     ///

@@ -1,4 +1,4 @@
-// Paged reads of the replica, a member's local copy of all jobs and other objects.
+// Paged reads of the replica.
 
 package import JobList
 package import Vocabulary

@@ -1,10 +1,8 @@
-// What an edit changes, field by field, in words.
-
 internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// Compares two specs as documents.
+/// Says in words what an edit changes in a spec, field by field.
 enum SpecDiff {
     /// The only line shown for a change to an encrypted value.
     static let encryptedValueChanged = "an encrypted value changed"

@@ -1,4 +1,4 @@
-// A tenant's settings as stored in the ledger, the store's key-value area.
+// A tenant's settings as stored in the ledger.
 
 internal import LockLease
 internal import Manifests

@@ -1,10 +1,10 @@
-// What an edit changes in scripts, files and other multi-line texts, line by line.
-
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Compares the texts of two specs byte for byte, with one limit on the lines shown for all.
+/// Compares the scripts, files and other multi-line texts of two specs, line by line.
+///
+/// Lines are compared byte for byte, and one limit on the lines shown applies to all texts.
 struct TextDiff {
     private typealias Lines = ArraySlice<ArraySlice<UInt8>>
 

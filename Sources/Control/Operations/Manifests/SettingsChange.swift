@@ -1,9 +1,7 @@
-// The change that a manifest of kind `tenant` causes.
-
 internal import Manifests
 internal import Vocabulary
 
-/// A tenant's settings as they are, and as they will be when manifests are applied.
+/// A tenant's settings as they are, and as a manifest of kind `tenant` will leave them.
 struct SettingsChange {
     let stored: StoredTenant
     private(set) var new: TenantSpec

@@ -1,10 +1,8 @@
-// A spec that is prepared for storing in the job list.
-
 internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// A validated spec, split into its public fields and its encrypted values.
+/// A validated spec, split for storing into its public fields and its encrypted values.
 struct SpecWithEncryptedValues {
     var spec: Value
     /// The ``EncryptedValues``, as stored in the body.

@@ -1,12 +1,10 @@
-// The keys of messages, incidents and silences in the ledger, the store's key-value area.
-
 internal import API
 internal import Documents
 package import LockLease
 package import Messages
 package import Vocabulary
 
-/// The ledger keys and writes for messages.
+/// The ledger keys and writes for messages, incidents and silences.
 ///
 /// All keys are local to one store, since a restored backup must not send anything again.
 ///

@@ -1,5 +1,3 @@
-// Queues messages for the notifier, the node that sends them, and reads their delivery state.
-
 package import API
 internal import Fields
 internal import Documents
@@ -8,7 +6,7 @@ package import Messages
 internal import Platform
 package import Vocabulary
 
-/// The messages in the store.
+/// Queues messages for the notifier, and reads their delivery state.
 ///
 /// Once one is posted, only the notifier changes it.
 package struct MessageLog: Sendable {

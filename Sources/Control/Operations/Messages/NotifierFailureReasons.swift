@@ -1,4 +1,4 @@
-// The messages for failures of the notifier, the node that opens incidents and sends alerts.
+// The messages for failures of the notifier.
 
 package import Vocabulary
 

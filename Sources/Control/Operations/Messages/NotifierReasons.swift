@@ -6,7 +6,7 @@ extension Reasons {
     package static let notifier = NotifierReasons()
 }
 
-/// The messages for when the notifier, the node that sends alerts, has stalled or missed events.
+/// The messages for when the notifier has stalled or missed events.
 package final class NotifierReasons: Catalogue {
     package let eventsLost = Sentence<Instant>(
         "events-lost",

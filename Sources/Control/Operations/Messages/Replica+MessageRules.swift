@@ -1,4 +1,4 @@
-// Reads alert settings and single jobs from the replica, a member's local copy of the job list.
+// Reads alert settings and single jobs from the replica.
 
 package import CronEval
 internal import Documents

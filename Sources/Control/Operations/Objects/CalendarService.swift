@@ -1,5 +1,3 @@
-// Operations that create, replace, patch and delete calendars.
-
 internal import LockLease
 internal import Manifests
 package import Vocabulary

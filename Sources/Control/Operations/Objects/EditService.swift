@@ -1,10 +1,8 @@
-// Patches, deletes, pauses and resumes several objects in one commit.
-
 package import API
 internal import Manifests
 internal import Vocabulary
 
-/// Performs the edits of one command together.
+/// Patches, deletes, pauses and resumes several objects in one commit.
 package struct EditService: OperationService {
     package let editor: Editor
 

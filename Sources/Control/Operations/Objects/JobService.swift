@@ -1,5 +1,3 @@
-// Operations that create, replace, patch and delete jobs.
-
 internal import API
 internal import Fields
 internal import LockLease

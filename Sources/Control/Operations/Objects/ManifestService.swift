@@ -20,15 +20,11 @@ package struct ManifestService: OperationService {
 
     /// Applies manifests to the caller's tenant in one atomic commit.
     ///
-    /// - Parameters:
-    ///   - manifests: The manifests, in any order. They may refer to each other.
-    ///   - pruned: The kinds whose objects are deleted if no manifest names them. At least one
-    ///     object of each kind must be named, or with an apply set at least one object of any kind.
-    ///   - marking: The apply set. Only its objects are pruned, or without a set only objects in no
-    ///     set.
-    ///   - caller: The requester.
-    ///   - intent: Whether to commit or do a dry run.
-    /// - Returns: The outcome for each object.
+    /// The manifests may be in any order, and may refer to each other. Objects of the `pruned`
+    /// kinds are deleted if no manifest names them, but only those in the apply set of `marking`,
+    /// or without one those in no set. At least one object of each such kind must be named, or with
+    /// an apply set at least one object of any kind.
+    ///
     /// - Throws: All validation errors at once, each with its path below `#/items`;
     ///   ``Problem/wouldPruneAll(_:)`` if all objects of a kind would be deleted.
     /// - Complexity: One read of the store for each manifest and each calendar that jobs name, and

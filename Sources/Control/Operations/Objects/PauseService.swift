@@ -13,16 +13,9 @@ package struct PauseService: OperationService {
     /// A job that is already paused runs again when both pauses have ended. A job can be paused
     /// even if this member cannot parse its spec.
     ///
-    /// - Parameters:
-    ///   - name: The job.
-    ///   - reason: An explanation. ``resume(_:from:expecting:as:_:)`` can end a single pause by
-    ///     reason.
-    ///   - start: A future start, which requires `end`. `nil` or a past time means now.
-    ///   - end: A future time at which the pause expires, or `nil` to pause until resumed.
-    ///   - expectation: The precondition on the job.
-    ///   - caller: The requester.
-    ///   - intent: Whether to commit or do a dry run.
-    /// - Returns: The updated job.
+    /// A future `start` requires `end`; `nil` or a past time means now. Without `end`, the pause
+    /// lasts until it is resumed, which can be done for a single `reason`.
+    ///
     /// - Throws: If the job does not exist, the precondition fails, or `#/reason` or `#/until` is
     ///   invalid.
     /// - Complexity: One read of the store and one commit, up to ten times while others change the

@@ -17,10 +17,8 @@ package struct SecretService: OperationService {
     /// that, or a restore may still supply a value, the job is left for another node or a later
     /// try.
     ///
-    /// - Parameters:
-    ///   - jobs: The jobs of one claim.
-    ///   - renewKeys: Reloads the key ring from the store. It is called if a value fails to
-    ///     decrypt.
+    /// If a value fails to decrypt, `renewKeys` is called to reload the key ring from the store.
+    ///
     /// - Returns: The jobs that may be claimed now.
     /// - Throws: If the store is unavailable.
     /// - Complexity: If any job names a secret, one read of the store for all of them.

@@ -1,5 +1,3 @@
-// The options of a backfill, which runs a job for past scheduled times.
-
 package import API
 internal import Fields
 package import Vocabulary

@@ -1,10 +1,8 @@
-// The progress of each scheduled time in a backfill; pure.
-
 package import API
 package import LockLease
 package import Vocabulary
 
-/// A backfill (runs for past times), with each time's state across the job and its downstream jobs.
+/// A backfill, with each time's state across the job and its downstream jobs; pure.
 package struct BackfillProgress: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let scheduledTime: Instant

@@ -1,9 +1,7 @@
-// Remembers which past times a backfill ran a job for, even after those runs are pruned; pure.
-
 internal import LockLease
 internal import Vocabulary
 
-/// The range of scheduled times that one backfill request covered.
+/// The scheduled times that one backfill request covered, kept after its runs are pruned; pure.
 ///
 /// Without it, a time that was skipped or predates its job would appear never to have run once its
 /// run is pruned. Unlike the list of backfills, it is included in backups.

@@ -1,5 +1,3 @@
-// The history of a job's schedules.
-
 package import CronEval
 package import Vocabulary
 

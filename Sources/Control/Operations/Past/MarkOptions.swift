@@ -1,8 +1,6 @@
-// The options of `rota run mark`, which sets an outcome manually.
-
 package import Vocabulary
 
-/// The outcome to record for one scheduled time of a job, and the results to pass downstream.
+/// The options of `rota run mark`: an outcome to record manually, and results to pass downstream.
 package struct MarkOptions: Equatable, Sendable {
     /// The longest reason that a person may give for a mark or an approval.
     static let reasonBytes = 1_000

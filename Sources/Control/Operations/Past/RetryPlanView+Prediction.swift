@@ -1,4 +1,4 @@
-// Predicts which jobs of a chain (a job and those that run after it) a retry will run; pure.
+// Predicts which jobs of a chain a retry will run; pure.
 
 internal import API
 internal import LockLease

@@ -1,5 +1,3 @@
-// Tracks who, besides the user, could hold a link, password or session.
-
 internal import Manifests
 internal import Vocabulary
 

@@ -1,5 +1,3 @@
-// Password hashing.
-
 internal import Platform
 internal import Sealing
 internal import Vocabulary

@@ -1,10 +1,8 @@
-// Objects that refer to a job by name and are not updated by a rename; pure.
-
 internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// A tenant's objects that select jobs by name.
+/// A tenant's objects that select jobs by name and are not updated by a rename; pure.
 struct JobNameReferences {
     let silences: [Silence]
     let incidents: [Incident]

@@ -1,5 +1,3 @@
-// Keeps renamed jobs in the alert policies that select them by name; pure.
-
 internal import Documents
 internal import Fields
 internal import LockLease
@@ -7,7 +5,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// The job names that one policy selects.
+/// The job names that one alert policy selects, in which renamed jobs must stay; pure.
 struct PolicyCoverage {
     private let name: String
     private let document: Value

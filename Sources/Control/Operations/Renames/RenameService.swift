@@ -1,5 +1,3 @@
-// Renaming a job: what changes with it, what forbids it, and what stays with the old name.
-
 internal import Documents
 internal import Fields
 internal import Gossip

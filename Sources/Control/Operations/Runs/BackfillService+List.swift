@@ -1,4 +1,4 @@
-// Lists and cancels backfills, which run a job for past scheduled times.
+// Lists and cancels backfills.
 
 internal import LockLease
 internal import Manifests

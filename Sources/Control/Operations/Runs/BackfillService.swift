@@ -48,12 +48,6 @@ package struct BackfillService: OperationService {
     /// The times come from the schedules that were in force then, including during pauses. For the
     /// time before the job was created, its current schedule is used.
     ///
-    /// - Parameters:
-    ///   - name: The job's name.
-    ///   - options: Which scheduled times to run.
-    ///   - expectation: The precondition on the job.
-    ///   - caller: The caller that requests the backfill.
-    ///   - intent: Whether to start the runs, or only do a dry run.
     /// - Returns: The actual or predicted outcome for each scheduled time.
     /// - Throws: If the options are invalid, there are too many scheduled times, or the job does
     ///   not exist or has never had a schedule.

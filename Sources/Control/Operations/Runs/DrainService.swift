@@ -1,5 +1,3 @@
-// Draining nodes, and returning them to service.
-
 internal import JobList
 internal import LockLease
 internal import Manifests
@@ -12,13 +10,9 @@ package struct DrainService: OperationService {
 
     /// Starts or stops draining a node; runs in progress continue.
     ///
-    /// - Parameters:
-    ///   - name: A known node, whether it is up or not.
-    ///   - isDraining: Whether the node stops taking new runs.
-    ///   - deadline: The time at which remaining runs are killed.
-    ///   - expectation: The precondition on the node's current drain setting.
-    ///   - caller: The requester, who needs a cluster-wide role because nodes serve all tenants.
-    ///   - intent: Whether to commit or do a dry run.
+    /// The node must be known, but need not be up. Runs that remain at `deadline` are killed. The
+    /// caller needs a cluster-wide role, because nodes serve all tenants.
+    ///
     /// - Returns: The node's drain setting as stored in the job list.
     /// - Throws: If the node does not exist, or its setting has changed in the meantime.
     /// - Complexity: One commit, and one or two reads of the store.

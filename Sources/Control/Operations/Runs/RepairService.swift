@@ -1,5 +1,3 @@
-// Retries a job for a scheduled time whose run has finished, or records its outcome manually.
-
 package import API
 internal import Documents
 internal import LockLease
@@ -18,11 +16,9 @@ package struct RepairService: OperationService {
     ///
     /// Downstream jobs wait for that attempt. In a sharded job, only unsuccessful shards run.
     ///
-    /// - Parameters:
-    ///   - run: Any attempt for the scheduled time.
-    ///   - isAgain: Whether to run even after a success, with all shards and downstream jobs.
-    ///   - caller: The requester.
-    ///   - id: The idempotency key. Repeating it starts nothing new.
+    /// `run` may be any attempt. With `isAgain`, it runs even after a success, with all shards and
+    /// downstream jobs. Repeating `id` starts nothing new.
+    ///
     /// - Returns: The pending start. Its id is 0 if a node has already claimed it.
     /// - Throws: If the run does not exist, its job is deleted, its scheduled time is in progress
     ///   or has succeeded, or it follows an approval that the caller may not give.
@@ -88,10 +84,8 @@ package struct RepairService: OperationService {
 
     /// Records that `caller` did a job's work by other means, and lets downstream jobs continue.
     ///
-    /// - Parameters:
-    ///   - id: Any run for the scheduled time.
-    ///   - options: The outcome to record, and the job in the run's chain that it applies to.
-    ///   - caller: The requester.
+    /// `id` may be any run for the scheduled time, and `options` may name another job of its chain.
+    ///
     /// - Returns: The record of the mark, which counts as the scheduled time's next attempt.
     /// - Throws: If that work is in progress, has succeeded, is an approval, or follows an approval
     ///   that the caller may not give.

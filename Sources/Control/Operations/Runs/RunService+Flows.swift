@@ -1,4 +1,4 @@
-// Retries or kills a chain (a job and those that run after it), and decides approvals.
+// Retries or kills a chain, and decides approvals.
 
 internal import LockLease
 package import Manifests

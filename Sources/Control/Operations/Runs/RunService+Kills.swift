@@ -12,11 +12,9 @@ extension RunService {
     /// If the Pod is unreachable, repeating the kill after 30 seconds closes the run without
     /// confirmation that the Pod has stopped.
     ///
-    /// - Parameters:
-    ///   - id: The run. If it has finished, only its next attempt is cancelled.
-    ///   - grace: The time allowed after TERM, or `nil` for the job's setting. If this is given, a
-    ///     finished run is left alone.
-    ///   - caller: The requester.
+    /// `grace` overrides the job's time between TERM and KILL. For a finished run, only the next
+    /// attempt is cancelled, and nothing at all if `grace` is given.
+    ///
     /// - Returns: The run with its first kill order, which takes precedence over later ones.
     /// - Throws: If the run does not exist.
     /// - Complexity: One read of the store and one write.

@@ -12,14 +12,9 @@ package struct RunService: OperationService {
 
     /// Starts a job now, outside its schedule, on the first node with a free slot.
     ///
-    /// - Parameters:
-    ///   - name: The job.
-    ///   - parameters: Values that override the defaults, by name.
-    ///   - inputs: Additional inputs specific to the kind of task.
-    ///   - expectation: The precondition on the job.
-    ///   - caller: The requester.
-    ///   - id: The idempotency key. Repeating it starts nothing new and returns the first result.
-    /// - Returns: The pending start.
+    /// `parameters` override the defaults, and `inputs` are specific to the kind of task. Repeating
+    /// `id` starts nothing new and returns the first result.
+    ///
     /// - Throws: If the job does not exist, cannot be parsed, fails the precondition, is running
     ///   and forbids overlap, follows an approval that the caller may not give, or has too many
     ///   pending starts.

@@ -1,5 +1,3 @@
-// The kinds of entries in the ledger, the store's key-value records beside the job definitions.
-
 /// A kind of ledger entry, identified by its key prefix.
 ///
 /// Tenant removal deletes the kinds in declaration order: entries that cause others come before
@@ -8,7 +6,7 @@
 package enum LedgerKind: String, CaseIterable, Sendable {
     case incident = "local/incident/"
     case silence = "local/silence/"
-    /// A new message or request that the notifier, the node that sends alerts, has not seen yet.
+    /// A new message or request that the notifier has not seen yet.
     case inbox = "local/inbox/"
     /// A message that the notifier must still send.
     case outbox = "local/outbox/"

@@ -1,5 +1,3 @@
-// Tracks which tenants a request creates.
-
 internal import Synchronization
 internal import Vocabulary
 

@@ -1,12 +1,10 @@
-// Listing tenants and changing their settings.
-
 internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Creates, changes and removes tenants.
+/// Lists, creates, changes and removes tenants.
 package struct TenantService: OperationService {
     package let editor: Editor
 

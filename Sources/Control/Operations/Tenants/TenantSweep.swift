@@ -1,5 +1,3 @@
-// Deletes a removed tenant's entries from the ledger, the store's key-value records.
-
 internal import Documents
 internal import LockLease
 internal import Vocabulary
@@ -12,7 +10,7 @@ struct TenantSweep {
     private static let pageSize = 100
     /// Thrown internally to abort the sweep.
     private static let finishedElsewhere = Problems.tenants.finishedElsewhere()
-    /// The kinds that the notifier, the node that sends alerts, caches and would write back.
+    /// The kinds that the notifier caches and would write back.
     private static let notifiersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .notifier]
 
     let tenancy: Tenancy

@@ -1,5 +1,3 @@
-// Creating, listing and revoking tokens.
-
 internal import Gossip
 internal import JobList
 internal import LockLease

@@ -1,11 +1,11 @@
-// Resolves a job's former name in a webhook's URL, after an application's code has renamed the job.
-
 internal import JobList
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Caches each tenant's job renames for a second, or until the job list changes.
+/// Resolves a job's former name in a webhook's URL, after an app's code has renamed the job.
+///
+/// Each tenant's renames are cached for a second, or until the job list changes.
 ///
 /// The lookup comes before authentication, so it must not cost a store read for every request.
 final class FormerNameCache: Sendable {

@@ -1,4 +1,4 @@
-// Verifies a webhook request and converts it to a timer, a one-off start of the job; pure.
+// Verifies a webhook request and converts it to a timer; pure.
 
 internal import Documents
 internal import LockLease

@@ -1,17 +1,15 @@
-// The recent requests to one job's webhook, and their counts; pure.
-
 package import API
 internal import Messages
 package import Vocabulary
 
-/// The number of webhook requests with each result, and the newest requests of each.
+/// The number of requests to a job's webhook with each result, and the newest of each; pure.
 ///
 /// Each result has its own list, so a flood of rejected requests cannot push out accepted ones.
 package struct HookLog: Equatable, Sendable {
     /// Consecutive requests with the same result, timer and reason.
     package struct Entry: Equatable, Sendable {
         package var at: Instant
-        /// The key of the timer (the one-off start of the job) that holds the request, if any.
+        /// The key of the timer that holds the request, if any.
         package var key: TimerKey?
         /// `nil` if the result needs no explanation.
         package var reason: Reason?

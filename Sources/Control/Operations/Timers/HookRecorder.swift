@@ -36,7 +36,7 @@ package actor HookRecorder {
 
     /// Logs a request and, unless it failed authentication, waits until the store has the entry.
     ///
-    /// `key` identifies the timer (the one-off start of the job) that holds the request, if any.
+    /// `key` identifies the timer that holds the request, if any.
     func record(
         _ result: DeliveryResult,
         of job: UID,

@@ -1,12 +1,12 @@
-// Batches many callers' changes to timers (one-off starts of a job) into few commits.
-
 internal import LockLease
 internal import Manifests
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Keeps few commits per job in flight, and batches requests that arrive meanwhile into the next.
+/// Batches many callers' changes to timers into few commits.
+///
+/// Few commits per job are in flight, and requests that arrive meanwhile go into the next.
 final class TimerBatcher: OperationService {
     typealias Result = Swift.Result<[TimerResponse], Problem>
 

@@ -1,4 +1,4 @@
-// Each tenant's limit on timers (one-off starts of a job), and which tenants have reached it.
+// Each tenant's limit on timers, and which tenants have reached it.
 
 package import LockLease
 internal import Manifests

@@ -1,4 +1,4 @@
-// Validates requests about timers (one-off starts of a job), and converts them to store changes.
+// Validates requests about timers, and converts them to store changes.
 
 package import API
 internal import Documents

@@ -1,4 +1,4 @@
-// Turns a signed webhook request into a timer, a one-off start of the job that is due at once.
+// Turns a signed webhook request into a timer that is due at once.
 
 package import API
 internal import Gossip

@@ -1,5 +1,3 @@
-// Sets, cancels, retries and reads timers: one-off starts of a job, each with its own key.
-
 package import API
 internal import Gossip
 internal import JobList
@@ -7,7 +5,7 @@ package import LockLease
 internal import Sealing
 package import Vocabulary
 
-/// Sets, reads and cancels timers, including those that webhooks create.
+/// Sets, cancels, retries and reads timers, including those that webhooks create.
 package struct TimerService: OperationService {
     package let editor: Editor
     let rejections: RejectionService
@@ -19,13 +17,10 @@ package struct TimerService: OperationService {
 
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
-    /// - Parameters:
-    ///   - name: The job.
-    ///   - items: The requested timer changes, in order.
-    ///   - caller: The requester. Retries and batch cancellations are audited.
-    ///   - requestToken: The idempotency key, if repeating the request must change nothing.
-    ///   - link: The request's trace context, which the timers' spans will link to.
-    ///   - builds: The caller's builds; its timers are kept from the workers of older ones.
+    /// Retries and batch cancellations are audited. With a `requestToken`, repeating the request
+    /// changes nothing. The timers' spans will link to `link`, and the timers are kept from workers
+    /// that are older than the caller's `builds`.
+    ///
     /// - Returns: One result for each item.
     /// - Throws: If the job does not exist or takes no timers; a validation error below
     ///   `#/items/N`.

@@ -1,5 +1,3 @@
-// A maintenance window, during which some jobs do not start, in its stored form; pure.
-
 package import API
 internal import CronEval
 internal import Documents
@@ -9,7 +7,7 @@ internal import Manifests
 internal import Messages
 package import Vocabulary
 
-/// Groups the planned pauses and silences that were created together.
+/// A maintenance window as stored: the pauses and silences that were planned together; pure.
 ///
 /// The scheduler uses only the pauses, so a window works even with every master down.
 package struct MaintenanceWindow: Equatable, Sendable {

@@ -1,4 +1,4 @@
-// Runs afterwards what a maintenance window (a planned pause of several jobs) has skipped.
+// Runs afterwards what a maintenance window has skipped.
 
 internal import API
 internal import Fields

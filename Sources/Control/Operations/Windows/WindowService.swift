@@ -1,5 +1,3 @@
-// Plans, lists and cancels maintenance windows, which pause a set of jobs for a period.
-
 package import API
 internal import JobList
 internal import LockLease

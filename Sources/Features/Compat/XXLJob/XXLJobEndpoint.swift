@@ -1,5 +1,3 @@
-// The admin API that XXL-JOB executors call.
-
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService

@@ -1,5 +1,3 @@
-// The form endpoints of XXL-JOB's admin UI, as called by scripts.
-
 internal import HTTPService
 internal import Imports
 internal import Manifests
@@ -8,7 +6,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// The login, `/jobinfo`, `/jobgroup` and `/joblog`, as in XXL-JOB 2.3 to 3.4.
+/// The forms of XXL-JOB 2.3 to 3.4 for scripts: the login, `/jobinfo`, `/jobgroup` and `/joblog`.
 ///
 /// A value handles one authenticated request.
 struct XXLJobForms: Sendable {
