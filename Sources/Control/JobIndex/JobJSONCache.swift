@@ -1,5 +1,3 @@
-// A cache of jobs' JSON, since most of a listing is unchanged when it is requested again.
-
 package import API
 package import CronEval
 internal import Fields
@@ -7,7 +5,7 @@ internal import Manifests
 internal import Synchronization
 package import Vocabulary
 
-/// Caches the JSON of each job, with the inputs that it was built from.
+/// Caches the JSON of each job, since most of a listing is unchanged when it is requested again.
 package final class JobJSONCache: Sendable {
     /// The size from which a job's JSON is not cached.
     private static let entryBytes = 16_384
@@ -36,6 +34,7 @@ package final class JobJSONCache: Sendable {
     }
 
     private static let limit = 2_000
+    private static let lifetime = Duration.seconds(5)
     /// The spec fields that keep a job from being cached.
     private static let uncacheableFields = [
         ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue,
@@ -64,7 +63,7 @@ package final class JobJSONCache: Sendable {
         at now: Instant
     ) {
         let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
-        let end = ends.compactMap(\.self).reduce(now + .seconds(5), min)
+        let end = ends.compactMap(\.self).reduce(now + Self.lifetime, min)
         let isCacheable = Self.uncacheableFields.allSatisfy { view.spec.value[$0] == nil }
         guard isCacheable, now < end, bytes.count < Self.entryBytes else { return }
         texts.withLock { texts in

@@ -1,5 +1,3 @@
-// An index of all jobs' next runs, which avoids evaluating every schedule for each query.
-
 internal import CronEval
 package import Gossip
 package import JobList
@@ -8,13 +6,16 @@ package import Operations
 internal import Platform
 package import Vocabulary
 
-/// An index of jobs by next due time, built on first use.
+/// An index of jobs by next due time, built on first use, so that queries evaluate few schedules.
 ///
 /// Building it reads the job list once and evaluates every job. After that, a query pays only for
 /// the edits since the last query, one evaluation for each job that has been due since, and one
 /// step per result row. This work stops at the caller's deadline: the rest is left to the next
 /// query, and the result is marked as incomplete.
 package actor UpcomingJobs {
+    /// How long a query that needs a complete index waits for it.
+    private static let timeout = Duration.seconds(10)
+
     private let feed: ChangeFeed
     private let replica: Replica
     private let schedules: JobSchedules
@@ -63,7 +64,7 @@ package actor UpcomingJobs {
         at now: Instant
     ) async throws -> [[String: JobSummary]] {
         let isWanted = { (name: String) in tenant.isNil(or: name) }
-        let deadline = SystemClock.monotonic + .seconds(10)
+        let deadline = SystemClock.monotonic + Self.timeout
         guard await update(refreshing: { withNext && isWanted($0) }, at: now, until: deadline)
         else {
             throw Problems.search.stillReadingList()
@@ -78,7 +79,7 @@ package actor UpcomingJobs {
         _ jobs: [JobSummary],
         at now: Instant
     ) async throws -> [JobSummary] {
-        let deadline = SystemClock.monotonic + .seconds(10)
+        let deadline = SystemClock.monotonic + Self.timeout
         guard await update(refreshing: { _ in false }, and: jobs, at: now, until: deadline) else {
             throw Problems.search.stillReadingList()
         }

@@ -1,4 +1,4 @@
-// Pauses an app (a program that runs jobs in its own worker processes), and drains its hosts.
+// Pauses an app, and drains its hosts.
 
 internal import JobList
 internal import LockLease
@@ -74,9 +74,7 @@ extension AppService {
     ) async throws {
         try caller.require(.pauseJob)
         try caller.requireWholeTenant()
-        guard host.utf8.count <= 255, host == host.sanitized else {
-            throw Problems.apps.workerNameInvalid()
-        }
+        guard Self.isValid(workerName: host) else { throw Problems.apps.workerNameInvalid() }
         let drained = try await registry.drained(in: caller.tenant)
         if !drained.contains(host) {
             guard isDrained else {

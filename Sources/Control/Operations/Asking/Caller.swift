@@ -1,9 +1,7 @@
-// The identity and roles of an operation's caller.
-
 package import LockLease
 package import Vocabulary
 
-/// An authenticated user or program, independent of the interface that it uses.
+/// An authenticated user or program with its roles, independent of the interface that it uses.
 package struct Caller: Equatable, Sendable {
     /// The caller's identity in the audit log.
     package var source: AuditSource
@@ -80,14 +78,8 @@ package struct Caller: Equatable, Sendable {
     package func require(_ permission: Permission) throws {
         guard !may(permission) else { return }
         if !permission.isAboutJobs { try requireWholeTenant() }
-        let ofCluster = permission.isClusterWide
-        throw Problem.roleRequired(
-            permission.role,
-            ofCluster: ofCluster,
-            name,
-            is: role,
-            in: tenant
-        )
+        let (needed, ofCluster) = (permission.role, permission.isClusterWide)
+        throw Problem.roleRequired(needed, ofCluster: ofCluster, name, is: role, in: tenant)
     }
 
     /// Refuses a caller who is restricted to an app, for something that all apps share.

@@ -1,10 +1,8 @@
-// Patches, deletes, pauses and resumes several objects in one commit.
-
 package import API
 internal import Manifests
 internal import Vocabulary
 
-/// Performs the edits of one command together.
+/// Patches, deletes, pauses and resumes several objects in one commit.
 package struct EditService: OperationService {
     package let editor: Editor
 
@@ -34,28 +32,17 @@ package struct EditService: OperationService {
         _ item: EditsRequest.Item,
         as caller: Caller
     ) async throws -> ObjectUpdate {
-        let (name, pauses) = (item.name, PauseService(editor: editor))
+        let name = item.name
         if item.kind.known != .job { try caller.requireWholeTenant() }
         try caller.requireOwn(job: name)
         let expectation = item.version.map { ObjectExpectation.versions([Version($0)]) } ?? .present
         switch (item.kind.known, item.patch, item.deletes, item.pause, item.resume) {
         case (.job, let patch?, false, nil, nil):
-            return try JobService(editor: editor).patching(
-                name,
-                with: patch,
-                expectation,
-                as: caller
-            )
+            return try jobs.patching(name, with: patch, expectation, as: caller)
         case (let kind?, let patch?, false, nil, nil):
-            return try ManifestService(editor: editor).patching(
-                kind,
-                name,
-                with: patch,
-                expectation,
-                as: caller
-            )
+            return try manifests.patching(kind, name, with: patch, expectation, as: caller)
         case (.calendar, nil, true, nil, nil):
-            return try CalendarService(editor: editor).deleting(name, expectation, as: caller)
+            return try calendars.deleting(name, expectation, as: caller)
         case (let kind?, nil, true, nil, nil):
             try caller.require(kind == .job ? .editJob : .applyManifests)
             return editor.deleting(caller.key(kind.objectKind, name), expectation)

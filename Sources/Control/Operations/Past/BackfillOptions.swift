@@ -1,5 +1,3 @@
-// The options of a backfill, which runs a job for past scheduled times.
-
 package import API
 internal import Fields
 package import Vocabulary
@@ -67,10 +65,8 @@ package struct BackfillOptions: Equatable, Sendable {
             throw Problem.invalid(Problems.starts.toInFuture(to, now), at: "#/to")
         }
         guard limit.map((1...Self.maximumLimit).contains) ?? true else {
-            throw Problem.invalid(
-                Problems.starts.backfillLimitWrong(Self.maximumLimit),
-                at: "#/limit"
-            )
+            let reason = Problems.starts.backfillLimitWrong(Self.maximumLimit)
+            throw Problem.invalid(reason, at: "#/limit")
         }
     }
 }

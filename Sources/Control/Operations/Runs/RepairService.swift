@@ -1,5 +1,3 @@
-// Retries a job for a scheduled time whose run has finished, or records its outcome manually.
-
 package import API
 internal import Documents
 internal import LockLease
@@ -11,17 +9,16 @@ package import Vocabulary
 package struct RepairService: OperationService {
     package let editor: Editor
 
-    var runs: RunService { RunService(editor: editor) }
+    /// How long a repeated request to retry is recognized.
+    private static let requestLifetime = Duration.seconds(900)
 
     /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
     ///
     /// Downstream jobs wait for that attempt. In a sharded job, only unsuccessful shards run.
     ///
-    /// - Parameters:
-    ///   - run: Any attempt for the scheduled time.
-    ///   - isAgain: Whether to run even after a success, with all shards and downstream jobs.
-    ///   - caller: The requester.
-    ///   - id: The idempotency key. Repeating it starts nothing new.
+    /// `run` may be any attempt. With `isAgain`, it runs even after a success, with all shards and
+    /// downstream jobs. Repeating `id` starts nothing new.
+    ///
     /// - Returns: The pending start. Its id is 0 if a node has already claimed it.
     /// - Throws: If the run does not exist, its job is deleted, its scheduled time is in progress
     ///   or has succeeded, or it follows an approval that the caller may not give.
@@ -46,7 +43,7 @@ package struct RepairService: OperationService {
         if isAgain { diff.append("again: true") }
         var writes = audit(isInChain ? "chain.retry" : "job.start", name, by: caller, diff: diff)
         writes.append(.put(requestKey, JSON.bytes(.of(plan.attempt))))
-        writes.append(.expire(requestKey, at: clock.now + .seconds(900)))
+        writes.append(.expire(requestKey, at: clock.now + Self.requestLifetime))
         let outcome = try await runs.submit(.rerun(order), of: name, run: run.id, posting: writes)
         guard let attempt = outcome.attempt else {
             throw Problems.starts.jobOfRunDeleted(run.id, name)
@@ -73,14 +70,9 @@ package struct RepairService: OperationService {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
         let graph = try await runs.graph(around: run.name.name, as: caller)
-        let steps = try await runs.steps(in: graph, at: run.key.scheduledTime)
-        var plan = RetryPlanView(
-            outcome,
-            at: run.key.scheduledTime,
-            in: graph,
-            steps,
-            now: clock.now
-        )
+        let time = run.key.scheduledTime
+        let steps = try await runs.steps(in: graph, at: time)
+        var plan = RetryPlanView(outcome, at: time, in: graph, steps, now: clock.now)
         plan.warnings = outcome.caveats.map { caveat in
             switch caveat {
             case .conditionUnknown(let job): Reasons.warnings.conditionUnchecked(job)
@@ -92,10 +84,8 @@ package struct RepairService: OperationService {
 
     /// Records that `caller` did a job's work by other means, and lets downstream jobs continue.
     ///
-    /// - Parameters:
-    ///   - id: Any run for the scheduled time.
-    ///   - options: The outcome to record, and the job in the run's chain that it applies to.
-    ///   - caller: The requester.
+    /// `id` may be any run for the scheduled time, and `options` may name another job of its chain.
+    ///
     /// - Returns: The record of the mark, which counts as the scheduled time's next attempt.
     /// - Throws: If that work is in progress, has succeeded, is an approval, or follows an approval
     ///   that the caller may not give.
@@ -203,13 +193,8 @@ package struct RepairService: OperationService {
         let (time, now) = (run.key.scheduledTime, clock.now)
         let key = RunKey(job: run.key.job, scheduledTime: time, attempt: attempt)
         let cause = Cause.manual(by: caller.name)
+        let claimed = PendingStartID(0)
         return waiting.first { $0.key.scheduledTime == time && $0.key.attempt == attempt }
-            ?? PendingStart(
-                id: PendingStartID(0),
-                key: key,
-                name: run.name,
-                cause: cause,
-                notBefore: now
-            )
+            ?? PendingStart(id: claimed, key: key, name: run.name, cause: cause, notBefore: now)
     }
 }

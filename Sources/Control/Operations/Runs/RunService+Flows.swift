@@ -1,4 +1,4 @@
-// Retries or kills a chain (a job and those that run after it), and decides approvals.
+// Retries or kills a chain, and decides approvals.
 
 internal import LockLease
 package import Manifests
@@ -59,7 +59,7 @@ extension RunService {
         guard task.admits(caller.name) else {
             throw Problems.starts.onlyApproversDecide(task.approvers.map(\.sanitized))
         }
-        guard reason.utf8.count <= 1_000 else {
+        guard reason.utf8.count <= MarkOptions.reasonBytes else {
             throw Problem.field("reason", Problems.starts.reasonTooLong())
         }
         let endings = Reasons.endings

@@ -1,11 +1,11 @@
-// Resolves a job's former name in a webhook's URL, after an application's code has renamed the job.
-
 internal import JobList
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Caches each tenant's job renames for a second, or until the job list changes.
+/// Resolves a job's former name in a webhook's URL, after an app's code has renamed the job.
+///
+/// Each tenant's renames are cached for a second, or until the job list changes.
 ///
 /// The lookup comes before authentication, so it must not cost a store read for every request.
 final class FormerNameCache: Sendable {
@@ -22,12 +22,7 @@ final class FormerNameCache: Sendable {
         let replica = editor.replica
         guard try await replica.record(key) == nil else { return key }
         // An invented tenant gets neither a read nor an entry.
-        let any = try await replica.records(
-            kind: .job,
-            tenant: key.tenant,
-            after: nil,
-            limit: 1
-        )
+        let any = try await replica.page(of: .job, in: key.tenant, after: nil, limit: 1)
         guard !any.isEmpty else { return key }
         let revision = await replica.position().revision
         let renames = try await read(key.tenant, at: revision, editor).task.value

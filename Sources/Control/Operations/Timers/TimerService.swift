@@ -1,5 +1,3 @@
-// Sets, cancels, retries and reads timers: one-off starts of a job, each with its own key.
-
 package import API
 internal import Gossip
 internal import JobList
@@ -7,22 +5,22 @@ package import LockLease
 internal import Sealing
 package import Vocabulary
 
-/// Sets, reads and cancels timers, including those that webhooks create.
+/// Sets, cancels, retries and reads timers, including those that webhooks create.
 package struct TimerService: OperationService {
     package let editor: Editor
     let rejections: RejectionService
     let timerBatcher: TimerBatcher
     let deliveries: HookRecorder
 
+    /// The most attempts to change the timers of a job that is being edited.
+    private static let attemptLimit = 4
+
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
-    /// - Parameters:
-    ///   - name: The job.
-    ///   - items: The requested timer changes, in order.
-    ///   - caller: The requester. Retries and batch cancellations are audited.
-    ///   - requestToken: The idempotency key, if repeating the request must change nothing.
-    ///   - link: The request's trace context, which the timers' spans will link to.
-    ///   - builds: The caller's builds; its timers are kept from the workers of older ones.
+    /// Retries and batch cancellations are audited. With a `requestToken`, repeating the request
+    /// changes nothing. The timers' spans will link to `link`, and the timers are kept from workers
+    /// that are older than the caller's `builds`.
+    ///
     /// - Returns: One result for each item.
     /// - Throws: If the job does not exist or takes no timers; a validation error below
     ///   `#/items/N`.
@@ -58,6 +56,7 @@ package struct TimerService: OperationService {
         }
         let now = clock.now
         let firstToken = requestToken ?? SecureRandom.seed()
+        let isKeyed = requestToken != nil
         let job = caller.job(name)
         var changes: [TimerChange] = []
         let responses = try await changeTimers(of: job, as: caller, posting: writes) {
@@ -70,11 +69,7 @@ package struct TimerService: OperationService {
             changes = try items.enumerated().map { index, item in
                 let own = firstToken &+ UInt64(index)
                 do {
-                    return try item.change(
-                        in: context,
-                        requestToken: own,
-                        isKeyed: requestToken != nil
-                    )
+                    return try item.change(in: context, requestToken: own, isKeyed: isKeyed)
                 } catch { throw error.problem.rebased(from: "#", to: "#/items/\(index)") }
             }
             return changes
@@ -150,7 +145,7 @@ package struct TimerService: OperationService {
         _ changes: (JobSpec, ObjectRecord) async throws -> [TimerChange]
     ) async throws -> [TimerResponse] {
         var responses: [TimerResponse] = []
-        for attempt in 0..<4 {
+        for attempt in 0..<Self.attemptLimit {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord
             let wanted: [TimerChange]

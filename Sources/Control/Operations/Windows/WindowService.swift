@@ -1,5 +1,3 @@
-// Plans, lists and cancels maintenance windows, which pause a set of jobs for a period.
-
 package import API
 internal import JobList
 internal import LockLease
@@ -11,9 +9,8 @@ package import Vocabulary
 package struct WindowService: OperationService {
     package let editor: Editor
 
-    var backfills: BackfillService { BackfillService(editor: editor) }
-    var pauses: PauseService { PauseService(editor: editor) }
-    var runs: RunService { RunService(editor: editor) }
+    /// The most jobs that one commit releases from a window.
+    private static let releasesPerCommit = 500
 
     /// The windows of `tenant` that are not over, earliest first, with only the jobs in `filter`.
     package func list(
@@ -100,7 +97,7 @@ package struct WindowService: OperationService {
             throw Problem.noSuch("window", id.shownAsID)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
-        for names in try await jobNames(of: window).slices(ofAtMost: 500) {
+        for names in try await jobNames(of: window).slices(ofAtMost: Self.releasesPerCommit) {
             try await release(names, from: window, as: caller)
         }
         let now = clock.now
