@@ -20,7 +20,7 @@ struct RepairChecker {
     }
 
     /// The last attempt at each part of a step.
-    private struct Standing {
+    private struct LastAttempts {
         let states: [RunState]
         let newest: Attempt
         let endedAt: Int64
@@ -64,14 +64,14 @@ struct RepairChecker {
         world.evidence.report(rule, at: world.now, place.job, "at \(place.instant) \(text)")
     }
 
-    private func standing(_ place: Place) -> Standing? {
+    private func lastAttempts(_ place: Place) -> LastAttempts? {
         guard let all = attempts[place], let newest = all.last else { return nil }
         guard !newest.record.values.isMarkedOutcome else {
-            return Standing(states: [newest.record.state], newest: newest, endedAt: newest.at)
+            return LastAttempts(states: [newest.record.state], newest: newest, endedAt: newest.at)
         }
         let claims = all.compactMap { world.inspector.claimed[$0.record.id] }
         let last = Dictionary(claims.map { ($0.record.key.shard.index, $0) }) { $1 }.values
-        return Standing(
+        return LastAttempts(
             states: last.map { lateSuccesses[$0.record.id] == nil ? $0.state : .succeeded },
             newest: newest,
             endedAt: last.map { lateSuccesses[$0.record.id] ?? $0.closedAt ?? world.now }.max() ?? 0
@@ -136,7 +136,7 @@ struct RepairChecker {
         let before = Place(job: need, instant: place.instant)
         if busy.contains(before) { report("R1", place, "it begins while \(need) goes on") }
         guard end == .succeeded else { return }
-        guard let standing = standing(before), standing.hasSucceeded else {
+        guard let standing = lastAttempts(before), standing.hasSucceeded else {
             return report("R1", place, "it begins although \(need) has not succeeded")
         }
         // An approval sets no result, and a result that is missing fails the run by name.
@@ -171,7 +171,7 @@ struct RepairChecker {
         if backfills[place.instant] != nil, place.job == Repairing.first, began == .min {
             report("R3", place, "its backfill has not run")
         }
-        let ends = job.spec.flow.after.keys.map { standing(Place(job: $0, instant: place.instant)) }
+        let ends = job.spec.flow.after.keys.map { lastAttempts(Place(job: $0, instant: place.instant)) }
         let since = ends.compactMap { $0?.endedAt }.max() ?? .min
         // A step before it that ran again has taken the order back.
         if let order = orders[place], began < order, since < order, !isExcused(uid, since: order),

@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: a route without its check, and one that forgets whose thing it touches.
+/// Guards against a route without its check, and one that forgets whose thing it touches.
 @Suite(.tags(.integration))
 struct `Every route` {
     private func routes(

@@ -64,58 +64,58 @@ import Vocabulary
     private let hourly: Value = ["shell": "true", "schedule": "0 * * * *"]
 
     /// The hours of the day after tomorrow.
-    private func hours(_ desk: Desk) -> (Int64) -> Instant {
-        let day = desk.cluster.master.context.clock.now.unixSeconds / 86_400 + 2
+    private func hours(_ cli: TestCLI) -> (Int64) -> Instant {
+        let day = cli.cluster.master.context.clock.now.unixSeconds / 86_400 + 2
         return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
     }
 
-    @Test(arguments: YardStore.all)
-    func `lists a tenant's jobs with the followers that will run`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            let hour = hours(desk)
-            try await desk.save("job", "load", hourly)
-            try await desk.save("job", "theirs", hourly, in: "shop")
+    @Test(arguments: TestStore.all)
+    func `lists a tenant's jobs with the followers that will run`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            let hour = hours(cli)
+            try await cli.save("job", "load", hourly)
+            try await cli.save("job", "theirs", hourly, in: "shop")
             let followers: [(String, Value)] = [
                 ("sum", "load"), ("rescue", ["load": "failed"]), ("thank", "rescue"),
                 ("tidy", ["rescue": "ended"]), ("held", "sum"),
             ]
             for (name, after) in followers {
-                try await desk.save("job", name, ["shell": "true", "after": after])
+                try await cli.save("job", name, ["shell": "true", "after": after])
             }
-            await desk.done("job pause held")
-            try await desk.runs(1, of: "load", ending: .succeeded)
-            let agenda = try await desk.get("agenda?from=\(hour(0))&to=\(hour(3))")
+            await cli.done("job pause held")
+            try await cli.runs(1, of: "load", ending: .succeeded)
+            let agenda = try await cli.get("agenda?from=\(hour(0))&to=\(hour(3))")
             #expect(agenda.column("job") == ["load"] && agenda.column("starts") == [3])
             #expect(agenda.column("followers") == [["sum", "tidy"]] && agenda["complete"] == true)
             #expect(agenda.column("usual_ms").first?.integer != nil)
             for query in ["filter=name:sum", "from=\(hour(-99))&to=\(hour(-90))"] {
-                #expect(try await desk.get("agenda?" + query)["items"] == [])
+                #expect(try await cli.get("agenda?" + query)["items"] == [])
             }
             for query in ["to=\(hour(800))", "to=\(hour(-99))", "filter=state:odd"] {
-                #expect(try await desk.cluster.ask("GET", "/v1/agenda?" + query).status == 400)
+                #expect(try await cli.cluster.ask("GET", "/v1/agenda?" + query).status == 400)
             }
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `lists pauses, which can be cancelled individually`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            let hour = hours(desk)
-            for name in ["a", "b"] { try await desk.save("job", name, hourly) }
-            await desk.done("job pause a b --reason now --for 1h")
+    @Test(arguments: TestStore.all)
+    func `lists pauses, which can be cancelled individually`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            let hour = hours(cli)
+            for name in ["a", "b"] { try await cli.save("job", name, hourly) }
+            await cli.done("job pause a b --reason now --for 1h")
             for (reason, start) in [("disk", Int64(1)), ("net", 1), ("disk", 50)] {
-                await desk.done("job pause a b --reason \(reason) --from \(hour(start)) --for 2h")
+                await cli.done("job pause a b --reason \(reason) --from \(hour(start)) --for 2h")
             }
             func agenda(resuming body: Value? = nil) async throws -> Value {
-                if let body { _ = try await desk.cluster.ask("POST", "/v1/jobs/a:resume", body) }
-                try await desk.catchUp()
-                return try await desk.get("agenda?from=\(hour(0))&to=\(hour(5))")
+                if let body { _ = try await cli.cluster.ask("POST", "/v1/jobs/a:resume", body) }
+                try await cli.catchUp()
+                return try await cli.get("agenda?from=\(hour(0))&to=\(hour(5))")
             }
             let both: Value = ["a", "b"]
             let whole = try await agenda()
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
-            let parts = desk.cluster.master.context
+            let parts = cli.cluster.master.context
             let cut = SharedPauses(
                 of: try await parts.jobs(in: "default", within: .all),
                 at: parts.clock.now,

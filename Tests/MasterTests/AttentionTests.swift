@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: "all is well" while it is not.
+/// Guards against "all is well" while it is not.
 @Suite(.tags(.integration), .serialized)
 struct `A problem that a master reports` {
     private func items(_ cluster: MasterCluster) async throws -> [String: Value] {

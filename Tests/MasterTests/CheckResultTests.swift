@@ -37,21 +37,21 @@ import Vocabulary
     }
 
     @Test func `names an old member that has joined a list with secrets`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             func troubles(of member: Member) async -> [String] {
-                await MemberSnapshot(desk.cluster.master.context).incidents(of: member).map(\.code)
+                await MemberSnapshot(cli.cluster.master.context).incidents(of: member).map(\.code)
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))
-            desk.state.withLock { $0.input = [97] }
-            await desk.done("secret set db")
+            cli.state.withLock { $0.input = [97] }
+            await cli.done("secret set db")
             #expect(await troubles(of: old).contains("cannot-read-list"))
             #expect(await !troubles(of: node("a")).contains("cannot-read-list"))
         }
     }
 
     @Test func `names an old member that has joined a store with large timers`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let old = node("b", release: "0.3.0")
             let key = ObjectKey(tenant: "default", kind: .job, name: "order")
             let job = try #require(try await timers.cluster.store.object(key)).uid
@@ -101,9 +101,7 @@ import Vocabulary
 
     @Test func `judges a member's clock and list`() {
         func judge(_ milliseconds: Int, lag: Int64?) -> [String] {
-            troubles(
-                FleetChecks.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag)
-            )
+            troubles(FleetChecks.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag))
         }
         #expect(judge(250, lag: 10) == [])
         #expect(judge(-251, lag: 11) == ["WARN replica", "WARN clock"])

@@ -4,78 +4,78 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// What these are to catch: a command that hits more, or other things, than were meant.
+/// Guards against a command that hits more, or other things, than were meant.
 @Suite struct `A command that selects objects` {
-    private func waiting(_ options: String = "", _ desk: Desk) async -> [String] {
-        await desk.done("run list --state waiting -o json \(options)").document.items("items")
+    private func waiting(_ options: String = "", _ cli: TestCLI) async -> [String] {
+        await cli.done("run list --state waiting -o json \(options)").document.items("items")
             .map { $0.text("job") }
     }
 
     @Test func `refuses an empty filter term or a conflicting combination of filters`() async throws
     {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             for name in ["web/a", "db"] {
-                try await desk.cluster.make(name, ["shell": "true", "labels": ["x", "team=x"]])
+                try await cli.cluster.make(name, ["shell": "true", "labels": ["x", "team=x"]])
             }
             for choice in [
                 "--filter name:", "--filter name:web/,", "--filter 'name: state:new'",
                 "'web/*' --filter name:db", "--label x --filter name:db",
                 "--label team=x --filter name:db", #"--filter 'name:""'"#, #"--filter '""'"#,
             ] {
-                #expect(await desk.rota("job rm \(choice) --yes").code == .usage, "\(choice)")
+                #expect(await cli.rota("job rm \(choice) --yes").code == .usage, "\(choice)")
             }
-            await desk.done("job set --filter name:web/ owner=ada")
-            #expect(await desk.done("job list --filter owner:ada -o name").output == "job/web/a\n")
-            #expect(await desk.done("job list -o name").output == "job/db\njob/web/a\n")
+            await cli.done("job set --filter name:web/ owner=ada")
+            #expect(await cli.done("job list --filter owner:ada -o name").output == "job/web/a\n")
+            #expect(await cli.done("job list -o name").output == "job/db\njob/web/a\n")
         }
     }
 
     @Test func `matches a name prefix that equals the name of the kind`() async throws {
-        try await Desk.with { desk in
-            for name in ["pool/a", "pool/b1", "b2"] { await desk.done("pool add \(name) limit=1") }
-            #expect(await desk.done("pool rm 'pool/b*' --yes -o name").output == "pool/pool/b1\n")
-            #expect(await desk.done("pool rm 'pool/*' --yes -o name").output == "pool/pool/a\n")
-            #expect(await desk.rota("pool rm 'pool/*' --yes").code == .notFound)
-            #expect(await desk.rota("pool rm 'pool/b*' --yes").code == .notFound)
-            #expect(await desk.done("pool list -o name").output == "pool/b2\n")
+        try await TestCLI.with { cli in
+            for name in ["pool/a", "pool/b1", "b2"] { await cli.done("pool add \(name) limit=1") }
+            #expect(await cli.done("pool rm 'pool/b*' --yes -o name").output == "pool/pool/b1\n")
+            #expect(await cli.done("pool rm 'pool/*' --yes -o name").output == "pool/pool/a\n")
+            #expect(await cli.rota("pool rm 'pool/*' --yes").code == .notFound)
+            #expect(await cli.rota("pool rm 'pool/b*' --yes").code == .notFound)
+            #expect(await cli.done("pool list -o name").output == "pool/b2\n")
         }
     }
 
     @Test func `finds the run of a job whose name looks like a run or start id`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             var runs: [String: String] = [:]
             for name in ["db", "42", "run/db", "start/db", "job/db"] {
-                try await desk.cluster.make(name, ["shell": "true", "schedule": "@daily"])
-                runs[name] = try await desk.runs(1, of: name, ending: nil)[0]
+                try await cli.cluster.make(name, ["shell": "true", "schedule": "@daily"])
+                runs[name] = try await cli.runs(1, of: name, ending: nil)[0]
             }
             for (word, job) in [
                 ("job/42", "42"), ("run/db", "run/db"), ("start/db", "start/db"),
                 ("job/db", "job/db"),
             ] {
-                let question = await desk.rota("kill \(word)").errors
+                let question = await cli.rota("kill \(word)").errors
                 #expect(question.contains("Kill run \(runs[job] ?? "-")"), "\(word): \(question)")
             }
         }
     }
 
     @Test func `finds a job's newest run with an app's token too`() async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.make("bill/j", ["shell": "true", "schedule": "@daily"])
-            let run = try await desk.runs(1, of: "bill/j", ending: .failed)[0]
-            let token = await desk.done("token add ci --role editor --app bill").output
-            desk.state.withLock { $0.input = Array(token.utf8) }
+        try await TestCLI.with { cli in
+            try await cli.cluster.make("bill/j", ["shell": "true", "schedule": "@daily"])
+            let run = try await cli.runs(1, of: "bill/j", ending: .failed)[0]
+            let token = await cli.done("token add ci --role editor --app bill").output
+            cli.state.withLock { $0.input = Array(token.utf8) }
             #expect(
-                await desk.done("run show bill/j --token-file - -o name").output == "run/\(run)\n"
+                await cli.done("run show bill/j --token-file - -o name").output == "run/\(run)\n"
             )
         }
     }
 
     @Test func `lets an app's token add only new jobs of that app`() async throws {
-        try await Desk.with { desk in
-            let token = await desk.done("token add ci --role editor --app bill").output
+        try await TestCLI.with { cli in
+            let token = await cli.done("token add ci --role editor --app bill").output
             func add(_ name: String) async -> ExitCode {
-                desk.state.withLock { $0.input = Array(token.utf8) }
-                return await desk.rota("job add \(name) --shell true --token-file -").code
+                cli.state.withLock { $0.input = Array(token.utf8) }
+                return await cli.rota("job add \(name) --shell true --token-file -").code
             }
             #expect(await add("bill/j") == .done)
             #expect(await add("bill/j") == .conflict)
@@ -84,48 +84,48 @@ import Vocabulary
     }
 
     @Test func `refuses a drain deadline in the past`() async throws {
-        try await Desk.furnished { desk in
-            #expect(await desk.rota("node drain north --deadline yesterday --yes").code == .usage)
-            await desk.done("node drain north --deadline now --yes")
+        try await TestCLI.populated { cli in
+            #expect(await cli.rota("node drain north --deadline yesterday --yes").code == .usage)
+            await cli.done("node drain north --deadline now --yes")
         }
     }
 
     @Test func `changes all matched jobs, even if one comes after another`() async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.make("etl/z")
-            try await desk.cluster.make("etl/a", ["shell": "true", "after": "etl/z"])
-            await desk.done("job set 'etl/*' after= owner=ada")
-            let changed = await desk.done("job list --filter owner:ada -o name")
+        try await TestCLI.with { cli in
+            try await cli.cluster.make("etl/z")
+            try await cli.cluster.make("etl/a", ["shell": "true", "after": "etl/z"])
+            await cli.done("job set 'etl/*' after= owner=ada")
+            let changed = await cli.done("job list --filter owner:ada -o name")
             #expect(changed.output == "job/etl/a\njob/etl/z\n")
         }
     }
 
     @Test func `reports the jobs that it started before one was refused`() async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.make(
+        try await TestCLI.with { cli in
+            try await cli.cluster.make(
                 "a",
                 ["shell": "true", "parameters": ["x": ["default": "1"]]]
             )
-            try await desk.cluster.make("b")
-            let outcome = await desk.rota("job run a b -p x=2 --wait")
+            try await cli.cluster.make("b")
+            let outcome = await cli.rota("job run a b -p x=2 --wait")
             #expect(outcome.code == .failed && outcome.output.contains("job/a will run"))
-            #expect(await waiting("--since 1h", desk) == ["a"])
-            #expect(await waiting("--to 1h", desk) == [])
-            #expect(await waiting("--from tomorrow", desk) == [])
+            #expect(await waiting("--since 1h", cli) == ["a"])
+            #expect(await waiting("--to 1h", cli) == [])
+            #expect(await waiting("--from tomorrow", cli) == [])
         }
     }
 
     @Test(arguments: ["pool add db limit=1", "secret add db"])
     func `does not overwrite an object that was added concurrently`(line: String) async throws {
-        try await Desk.with { desk in
-            let other = try await Desk(at: desk.cluster)
+        try await TestCLI.with { cli in
+            let other = try await TestCLI(at: cli.cluster)
             other.state.withLock { $0.input = [97] }
-            desk.state.withLock { state in
+            cli.state.withLock { state in
                 state.input = [98]
                 state.interruption = { await other.done(line + " description=theirs") }
             }
-            #expect(await desk.rota(line).code == .conflict)
-            let shown = await desk.done("\(line.prefix { $0 != " " }) show db -o json").document
+            #expect(await cli.rota(line).code == .conflict)
+            let shown = await cli.done("\(line.prefix { $0 != " " }) show db -o json").document
             #expect(shown["spec"]?["description"] == "theirs")
         }
     }

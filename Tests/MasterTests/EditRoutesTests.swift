@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these are to catch: edits of others that are undone or lost, requests that are believed
+/// Guards against edits of others that are undone or lost, requests that are believed
 /// to say what they do not, and one tenant that decides for all.
 @Suite(.tags(.integration), .serialized)
 struct `Edits through a master` {

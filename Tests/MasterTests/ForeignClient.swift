@@ -9,12 +9,12 @@ import Vocabulary
 
 /// Calls one compatible endpoint with an editor's key.
 struct ForeignClient {
-    let desk: Desk
+    let cli: TestCLI
     private let base: String
 
     init(_ name: CompatName) async throws {
         let cluster = try await MasterCluster(compat: [name])
-        desk = try await Desk(at: cluster)
+        cli = try await TestCLI(at: cluster)
         let key = try await cluster.token(tenant: "default", role: .editor)
         base = "http://127.0.0.1:\(cluster.master.port)/compat/\(name.rawValue)/\(key)"
     }
@@ -31,7 +31,7 @@ struct ForeignClient {
         call.timeout = nil
         call.headers = [("Content-Type", type)]
         if !body.isEmpty { call.body = Array(body.utf8) }
-        return try await desk.cluster.client.send(call)
+        return try await cli.cluster.client.send(call)
     }
 
     @discardableResult

@@ -21,20 +21,20 @@ import Vocabulary
             job("a", ["odd": 1, "executor_config": config])
         )
         #expect(taken.leftOut == "executor_config.odd%0D%0A, odd, tags, x")
-        #expect(try await client.desk.get("jobs/a").text(at: "spec.shell.user") == "nobody")
+        #expect(try await client.cli.get("jobs/a").text(at: "spec.shell.user") == "nobody")
         let refused = try await client.post("/v1/jobs", job("b", ["ephemeral": true]))
         #expect(refused.status == 400 && refused.json.string?.hasPrefix("ephemeral: ") == true)
         for isEphemeral in [true, false] {
             let once = job("b", ["schedule": "@manually", "ephemeral": .bool(isEphemeral)])
             let answer = try await client.post("/v1/jobs", once)
             #expect(answer.leftOut == (isEphemeral ? "ephemeral, tags" : "tags"))
-            let warnings = try await client.desk.get("jobs/b")["status"]?.texts("warnings") ?? []
+            let warnings = try await client.cli.get("jobs/b")["status"]?.texts("warnings") ?? []
             #expect(warnings.contains { $0.hasSuffix(": ephemeral") } == isEphemeral)
         }
         for call in ["GET /v1/busy", "GET /v1/jobs", "GET /v1/jobs/b", "DELETE /v1/jobs/b"] {
             #expect(try await client.send(call + "?pretty=1&odd=1").leftOut == "odd", "\(call)")
         }
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `keeps an interval's anchor by sending back what it has read`() async throws {
@@ -43,33 +43,33 @@ import Vocabulary
             "/v1/jobs",
             job("a", ["schedule": "@every 7h", "starts_at": "2040-03-01T00:00:00Z"])
         )
-        let spec = try await client.desk.get("jobs/a")["spec"]
+        let spec = try await client.cli.get("jobs/a")["spec"]
         #expect(spec?["anchor"] != nil)
         let read = try await client.get("/v1/jobs/a")
         #expect(try await client.post("/v1/jobs", read).json == read)
-        #expect(try await client.desk.get("jobs/a")["spec"] == spec)
+        #expect(try await client.cli.get("jobs/a")["spec"] == spec)
         for schedule: Value in ["@daily", "@manually"] {
             try await client.post("/v1/jobs", read)
             #expect(
                 try await client.post("/v1/jobs", job("a", ["schedule": schedule])).status == 201
             )
-            #expect(try await client.desk.get("jobs/a")["spec"]?["anchor"] == nil)
+            #expect(try await client.cli.get("jobs/a")["spec"]?["anchor"] == nil)
         }
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `changes only what it has changed in a job that it has read`() async throws {
         let client = try await ForeignClient(.dkron)
-        await client.desk.done(
+        await client.cli.done(
             "job add a --shell id --schedule @daily --tz Asia/Tokyo --overlap queue --label own "
                 + "--first-day 2040-03-01 --last-day 2040-03-03"
         )
-        let before = try #require(try await client.desk.get("jobs/a")["spec"])
+        let before = try #require(try await client.cli.get("jobs/a")["spec"])
         let read = try await client.get("/v1/jobs/a")
         try await client.post("/v1/jobs", read.with(["owner": "li", "metadata": ["a": "b"]]))
         let expected = before.with(["owner": "li", "labels": ["a=b", "own"]])
-        #expect(try await client.desk.get("jobs/a")["spec"] == expected)
-        try await client.desk.cluster.end()
+        #expect(try await client.cli.get("jobs/a")["spec"] == expected)
+        try await client.cli.cluster.end()
     }
 
     @Test func `gets what its filters and orders ask for`() async throws {
@@ -82,7 +82,7 @@ import Vocabulary
             try await client.post("/v1/jobs", job)
         }
         for (name, state) in [("bad", RunState.failed), ("good", .failed), ("good", .succeeded)] {
-            _ = try await client.desk.runs(1, of: name, ending: state)
+            _ = try await client.cli.runs(1, of: name, ending: state)
         }
         for (query, names) in [
             "disabled=true": "off", "disabled=false": "bad good", "status=failed": "bad",
@@ -100,7 +100,7 @@ import Vocabulary
         for path in ["/health", "/v1/isleader", "/v1/pause"] {
             #expect(try await client.send("GET " + path).status == 200)
         }
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `restores a backup, and keeps names that Rota does not have`() async throws {
@@ -124,7 +124,7 @@ import Vocabulary
             try await client.send("DELETE /v1/jobs/gr%C3%B6%C3%9Fe").json["parent_job"]
                 == "_private"
         )
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `has the password of a URL kept as a secret, as long as its job`() async throws {
@@ -134,7 +134,7 @@ import Vocabulary
             ["executor": "http", "executor_config": ["url": "http://li:hunter2@a.example/"]]
         )
         func versions() async throws -> [Value] {
-            try await client.desk.get("secrets").column("version")
+            try await client.cli.get("secrets").column("version")
         }
         #expect(try await client.post("/v1/jobs", sent.with(["schedule": "often"])).status == 400)
         #expect(try await versions() == [])
@@ -143,21 +143,21 @@ import Vocabulary
         let first = try await versions()
         #expect(try await client.post("/v1/jobs", back).status == 201)
         #expect(try await versions() == first && first.count == 1)
-        let stored = try await client.desk.get("jobs/a")
+        let stored = try await client.cli.get("jobs/a")
         #expect(
             stored.text(at: "spec.http.credentials.user") == "li"
                 && !"\(stored)".contains("hunter2")
         )
-        await client.desk.done("job set a timeout=5s secrets.OWN=file:/etc/own")
+        await client.cli.done("job set a timeout=5s secrets.OWN=file:/etc/own")
         let edited = try await client.get("/v1/jobs/a")
         #expect(edited.text(at: "executor_config.url") == "http://li:xxxxx@a.example/")
         try await client.post("/v1/jobs", job("a"))
         #expect(try await versions() == [])
-        #expect(try await client.desk.get("jobs/a")["spec"]?["secrets"] == ["OWN": "file:/etc/own"])
+        #expect(try await client.cli.get("jobs/a")["spec"]?["secrets"] == ["OWN": "file:/etc/own"])
         #expect(try await client.post("/v1/jobs", sent).status == 201)
         try await client.send("DELETE /v1/jobs/a")
         #expect(try await versions() == [])
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 }
 
@@ -177,7 +177,7 @@ import Vocabulary
         let task = try await client.get("/xcron/queryTask?task_id=" + id)["data"]?["callback"]
         #expect(task?.text("url") == url.replacing("hunter2", with: "xxxxx"))
         #expect(task?["body"] == ["N": .number(1.2345678901234567e19)])
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test(arguments: [
@@ -195,10 +195,10 @@ import Vocabulary
         let answer = try await client.post("/xcron/createTask", task).json
         let id = try #require(answer.text(at: "data.task_id"), "\(answer)")
         let job = isTimer ? "xcron/once-\(id.prefix(8))" : "xcron/\(id)"
-        #expect(try await client.desk.get("jobs").column("name") == [.string(job)])
+        #expect(try await client.cli.get("jobs").column("name") == [.string(job)])
         let found = try await client.get("/xcron/queryTask?task_id=" + id)
         #expect(found.text(at: "data.format") == time)
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `is refused a time after 2199 as in 0.2.0, and leaves no job`() async throws {
@@ -206,8 +206,8 @@ import Vocabulary
         let callback: Value = ["url": "http://a.example/"]
         let task: Value = ["type": 1, "format": "9999999999", "callback": callback]
         #expect(try await client.post("/xcron/createTask", task).json["code"] == 1001)
-        #expect(try await client.desk.get("jobs").column("name") == [])
-        try await client.desk.cluster.end()
+        #expect(try await client.cli.get("jobs").column("name") == [])
+        try await client.cli.cluster.end()
     }
 }
 
@@ -218,9 +218,9 @@ import Vocabulary
         #expect(answer.status == 201 && answer.leftOut == "odd")
         #expect(answer.header("access-control-allow-origin") == "*")
         #expect(answer.header("cache-control") == "no-store")
-        #expect(await client.desk.done("job list").output.contains("running"))
+        #expect(await client.cli.done("job list").output.contains("running"))
         try await client.send("GET /_night/0")
-        #expect(await !client.desk.done("job list").output.contains("running"))
-        try await client.desk.cluster.end()
+        #expect(await !client.cli.done("job list").output.contains("running"))
+        try await client.cli.cluster.end()
     }
 }

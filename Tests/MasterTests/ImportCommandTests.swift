@@ -6,59 +6,59 @@ import Vocabulary
 
 @Suite struct `An import into a cluster` {
     @Test func `imports the remaining jobs when the cluster refuses some`() async throws {
-        let desk = try await Desk(at: MasterCluster())
-        await desk.done("tenant set default jobs=3")
+        let cli = try await TestCLI(at: MasterCluster())
+        await cli.done("tenant set default jobs=3")
         let path = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }
         try [("b", "a"), ("orphan", "gone"), ("a", ""), ("c", ""), ("beyond", "b")].map {
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
         }.joined().write(toFile: path, atomically: false, encoding: .utf8)
-        let outcome = await desk.rota("job import dkron \(path) --accept nodes --accept user")
+        let outcome = await cli.rota("job import dkron \(path) --accept nodes --accept user")
         #expect(outcome.code == .failed)
         #expect(
             outcome.output.contains("3 jobs to import, 2 refused; 6 changes in 3 jobs, 0 paused"),
             "\(outcome)"
         )
-        #expect(try await desk.get("jobs").column("name") == ["a", "b", "c"])
-        #expect(await desk.rota("job import dkron \(path) --accept nods").code == .usage)
-        try await desk.cluster.end()
+        #expect(try await cli.get("jobs").column("name") == ["a", "b", "c"])
+        #expect(await cli.rota("job import dkron \(path) --accept nods").code == .usage)
+        try await cli.cluster.end()
     }
 
     @Test func `gives root no unit of a user whose folder is a link`() async throws {
-        let desk = try await Desk(at: MasterCluster())
+        let cli = try await TestCLI(at: MasterCluster())
         let folder = try TestFolder()
         let units = try folder.make("dotfiles")
         try folder.write("[Timer]\nOnCalendar=daily\n", to: "dotfiles/a.timer")
         try folder.write("[Service]\nExecStart=/bin/echo x\n", to: "dotfiles/a.service")
         let link = try folder.make("systemd") + "/user"
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: units)
-        let output = await desk.rota("job import systemd \(link) --plan -o yaml").output
+        let output = await cli.rota("job import systemd \(link) --plan -o yaml").output
         #expect(output.contains("/bin/echo x") && !output.contains("user: root"), "\(output)")
-        try await desk.cluster.end()
+        try await cli.cluster.end()
         withExtendedLifetime(folder) {}
     }
 
     @Test func `pauses a live job whose new request has a change`() async throws {
-        let desk = try await Desk(at: MasterCluster())
+        let cli = try await TestCLI(at: MasterCluster())
         let folder = try TestFolder()
         for (host, accepted, count) in [("a", " --accept nodes", 0), ("b", "", 1)] {
             let job =
                 "- {name: a, executor: http, executor_config: {url: 'http://\(host).example'}}"
             let path = try folder.write(job, to: "jobs.yaml")
-            let output = await desk.done("job import dkron " + path + accepted).output
+            let output = await cli.done("job import dkron " + path + accepted).output
             #expect(output.contains("\(count) paused"), "\(output)")
         }
-        try await desk.cluster.end()
+        try await cli.cluster.end()
         withExtendedLifetime(folder) {}
     }
 }
 
 @Suite struct `An import beside the jobs of a cluster` {
-    private let desk: Desk
+    private let cli: TestCLI
     private let folder: TestFolder
 
     init() async throws {
-        desk = try await Desk(at: MasterCluster())
+        cli = try await TestCLI(at: MasterCluster())
         folder = try TestFolder()
     }
 
@@ -70,94 +70,92 @@ import Vocabulary
     }
 
     @Test func `keeps its zone, and names the other defaults of its tenant`() async throws {
-        await desk.done("tenant set default time_zone=Asia/Tokyo retries=3 owner=li")
-        let output = await desk.done(try line() + " --accept nodes").output
+        await cli.done("tenant set default time_zone=Asia/Tokyo retries=3 owner=li")
+        let output = await cli.done(try line() + " --accept nodes").output
         #expect(output.contains("changes defaults") && output.contains("2 changes in 1 job, 1 p"))
         let crontab = try folder.write("0 3 * * * /bin/b\n", to: "crontab")
-        let errors = await desk.done("job import crontab \(crontab) --tz UTC").errors
+        let errors = await cli.done("job import crontab \(crontab) --tz UTC").errors
         #expect(errors.contains("defaults for retries"), "\(errors)")
-        #expect(try await desk.get("jobs").column("spec").map { $0["time_zone"] } == [nil, nil])
-        try await desk.cluster.end()
+        #expect(try await cli.get("jobs").column("spec").map { $0["time_zone"] } == [nil, nil])
+        try await cli.cluster.end()
     }
 
     @Test func `overwrites a job of another origin only if told to`() async throws {
-        await desk.done("job add a --shell mine")
-        #expect(await desk.rota(try line()).code == .failed)
-        #expect(try await desk.get("jobs/a").text(at: "spec.shell") == "mine")
-        await desk.done(try line("disabled: true") + " --yes --accept all")
-        #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == "disabled")
-        #expect(try await desk.get("jobs/a")["spec"]?["shell"] == nil)
-        try await desk.cluster.end()
+        await cli.done("job add a --shell mine")
+        #expect(await cli.rota(try line()).code == .failed)
+        #expect(try await cli.get("jobs/a").text(at: "spec.shell") == "mine")
+        await cli.done(try line("disabled: true") + " --yes --accept all")
+        #expect(try await cli.get("jobs/a").text(at: "status.paused.reason") == "disabled")
+        #expect(try await cli.get("jobs/a")["spec"]?["shell"] == nil)
+        try await cli.cluster.end()
     }
 
     @Test func `leaves a job paused or live, and says which`() async throws {
-        await desk.done(try line())
-        #expect(await desk.done(try line() + " --accept all").output.contains("(stays paused)"))
-        await desk.done("job resume a")
-        #expect(await desk.done(try line("disabled: true")).output.contains("stays active"))
-        #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == nil)
-        await desk.done("job pause a --for 1h")
-        #expect(await desk.rota(try line(host: "b")).output.contains("current pause expires"))
-        try await desk.cluster.end()
+        await cli.done(try line())
+        #expect(await cli.done(try line() + " --accept all").output.contains("(stays paused)"))
+        await cli.done("job resume a")
+        #expect(await cli.done(try line("disabled: true")).output.contains("stays active"))
+        #expect(try await cli.get("jobs/a").text(at: "status.paused.reason") == nil)
+        await cli.done("job pause a --for 1h")
+        #expect(await cli.rota(try line(host: "b")).output.contains("current pause expires"))
+        try await cli.cluster.end()
     }
 
     @Test func `gives no two jobs one id of XXL-JOB`() async throws {
         let row = "- {id: 7, jobGroup: 1, appname: shop, executorHandler: h}"
         let line = "job import xxl-job " + (try folder.write(row, to: "rows.yaml"))
-        for _ in 1...2 { await desk.done(line) }
+        for _ in 1...2 { await cli.done(line) }
         #expect(
-            await desk.rota(line + " --prefix old/").output.contains(
+            await cli.rota(line + " --prefix old/").output.contains(
                 "job/h-7 already has this XXL-JOB id"
             )
         )
-        try await desk.cluster.end()
+        try await cli.cluster.end()
     }
 
     @Test func `tells programs of changes and refusals`() async throws {
-        await desk.done(try line())
-        let again = await desk.done(try line() + " -o json").document
+        await cli.done(try line())
+        let again = await cli.done(try line() + " -o json").document
         #expect(again["dry_run"] == false)
         #expect(again.items("jobs").first?.items("changes").first?["kind"] == "nodes")
-        let refused = await desk.rota(try line("retries: many") + " -o json").document
+        let refused = await cli.rota(try line("retries: many") + " -o json").document
         #expect(refused.items("jobs").first?.text("refusal").hasPrefix("retries: ") == true)
-        try await desk.cluster.end()
+        try await cli.cluster.end()
     }
 }
 
 @Suite struct `A first day, a last day and a cooldown` {
     @Test func `put off the next start that a job shows`() async throws {
-        let desk = try await Desk(at: MasterCluster())
-        await desk.done("job add a --shell true --every 10s --cooldown 1h")
-        await desk.done("job run a")
-        let runs = try await TestRuns(desk.cluster)
+        let cli = try await TestCLI(at: MasterCluster())
+        await cli.done("job add a --shell true --every 10s --cooldown 1h")
+        await cli.done("job run a")
+        let runs = try await TestRuns(cli.cluster)
         try await runs.finish(runs.take(), as: .succeeded)
-        let status = try await desk.get("jobs/a")["status"]
-        let end = try #require(try await desk.get("runs").column("finished").first?.instant)
+        let status = try await cli.get("jobs/a")["status"]
+        let end = try #require(try await cli.get("runs").column("finished").first?.instant)
         #expect(status?["next"]?.instant == end.advanced(by: .seconds(3_600)))
-        #expect(await desk.rota("why a").output.contains("for its cooldown to end"))
-        try await desk.cluster.end()
+        #expect(await cli.rota("why a").output.contains("for its cooldown to end"))
+        try await cli.cluster.end()
     }
 
     @Test func `show in next, why and the list`() async throws {
-        let desk = try await Desk(at: MasterCluster())
+        let cli = try await TestCLI(at: MasterCluster())
         let days = "--first-day 2040-01-02 --last-day 2040-01-03"
-        await desk.done("job add a --shell true --schedule @daily --cooldown 5m " + days)
+        await cli.done("job add a --shell true --schedule @daily --cooldown 5m " + days)
         for what in ["a", "--expr @daily " + days] {
-            let times = await desk.done("job next \(what) -o json").document["items"]
+            let times = await cli.done("job next \(what) -o json").document["items"]
             #expect(times == ["2040-01-02T00:00:00Z", "2040-01-03T00:00:00Z"])
         }
-        #expect(await desk.done("job next a").errors.contains("5m after the last run's end"))
+        #expect(await cli.done("job next a").errors.contains("5m after the last run's end"))
         #expect(
-            await desk.rota("why a --at 2040-01-04T00:00:00Z").output.contains("through 2040-01-03")
+            await cli.rota("why a --at 2040-01-04T00:00:00Z").output.contains("through 2040-01-03")
         )
-        #expect(
-            await desk.done("job list").output.contains("at least 5 minutes after its last end")
-        )
+        #expect(await cli.done("job list").output.contains("at least 5 minutes after its last end"))
         for (edit, words) in [
             "last_day=2040-01-01": "never due from", "last_day=soon": "a date such as",
             "overlap=allow": "cooldown requires",
             "schedule=": "requires a schedule",
-        ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
-        try await desk.cluster.end()
+        ] { #expect(await cli.rota("job set a " + edit).errors.contains(words), "\(edit)") }
+        try await cli.cluster.end()
     }
 }

@@ -279,18 +279,18 @@ import Vocabulary
 
 @Suite(.tags(.integration)) struct `A long range of skipped times` {
     @Test func `is found behind the single skips inside it`() async throws {
-        try await Desk.with { desk in
-            await desk.done("job add tick --schedule '* * * * * *' --shell true")
+        try await TestCLI.with { cli in
+            await cli.done("job add tick --schedule '* * * * * *' --shell true")
             let key = ObjectKey(tenant: "default", kind: .job, name: "tick")
-            let job = try await desk.cluster.master.context.editor.record(key)
+            let job = try await cli.cluster.master.context.editor.record(key)
             let (start, time) = (job.createdAt, Instant(unixSeconds: job.createdAt.unixSeconds + 1))
             let skips =
                 [SkipRange(from: start, through: start + .seconds(3_600), count: 0, reason: .store)]
                 + (100..<130).map { .single(start + .seconds($0), because: .superseded) }
-            try await desk.cluster.store.restore(past: skips.map { .skipped(job.uid, key, $0) })
-            try await requireEventually { desk.cluster.master.context.clock.now > time }
+            try await cli.cluster.store.restore(past: skips.map { .skipped(job.uid, key, $0) })
+            try await requireEventually { cli.cluster.master.context.clock.now > time }
             for command in ["why tick --at \(time)", "run list --job tick --times --to \(time)"] {
-                #expect(await desk.done(command).output.contains("the store was unavailable"))
+                #expect(await cli.done(command).output.contains("the store was unavailable"))
             }
         }
     }

@@ -32,7 +32,7 @@ struct `A scrape` {
     }
 
     /// A cluster whose store is behind a proxy.
-    private func farYard() async throws -> (MasterCluster, ServerProxy) {
+    private func clusterBehindProxy() async throws -> (MasterCluster, ServerProxy) {
         let url = try PostgresServer.freshURL()
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         let proxy = try ServerProxy(to: String(place))
@@ -213,7 +213,7 @@ struct `A scrape` {
     }
 
     @Test func `of a master reports an unresponsive store, and omits its counts`() async throws {
-        let (cluster, proxy) = try await farYard()
+        let (cluster, proxy) = try await clusterBehindProxy()
         let token = try await cluster.token(tenant: "*", role: .reader)
         #expect(try await scrape(cluster, token: token)["rota_store_up"] == "1")
         proxy.isMute = true
@@ -231,7 +231,7 @@ struct `A scrape` {
 
     @Test func `of a node says that the store is silent, and then that ends are late`() async throws
     {
-        let (cluster, proxy) = try await farYard()
+        let (cluster, proxy) = try await clusterBehindProxy()
         let node = try await Node.make(
             NodeSettings(cluster.settings(ofNode: "n1")),
             log: DaemonLog(name: "test", minimumLevel: .error)

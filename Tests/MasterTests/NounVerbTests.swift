@@ -10,152 +10,152 @@ import Vocabulary
 
 @Suite struct `Command-line verbs` {
     @Test func `resolve a job name to its newest run, or to the one in progress`() async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.make(
+        try await TestCLI.with { cli in
+            try await cli.cluster.make(
                 "gate",
                 ["approval": [:], "schedule": "@daily", "overlap": "allow"]
             )
-            #expect(await desk.rota("run show gate").errors.contains("No run found for job"))
-            let open = try await desk.runs(2, of: "gate", ending: nil)
-            let newest = try await desk.runs(1, of: "gate", ending: .failed)[0]
-            #expect(await desk.done("run show job/gate -o name").output == "run/\(newest)\n")
+            #expect(await cli.rota("run show gate").errors.contains("No run found for job"))
+            let open = try await cli.runs(2, of: "gate", ending: nil)
+            let newest = try await cli.runs(1, of: "gate", ending: .failed)[0]
+            #expect(await cli.done("run show job/gate -o name").output == "run/\(newest)\n")
             #expect(
-                await desk.done("run show \(newest.lowercased()) -o json").document["job"] == "gate"
+                await cli.done("run show \(newest.lowercased()) -o json").document["job"] == "gate"
             )
-            #expect(await desk.rota("kill gate").errors.contains("Kill run \(open[1])"))
-            let unclear = await desk.rota("run approve gate")
+            #expect(await cli.rota("kill gate").errors.contains("Kill run \(open[1])"))
+            let unclear = await cli.rota("run approve gate")
             #expect(unclear.code == .usage && open.allSatisfy(unclear.errors.contains))
-            await desk.done("run refuse \(open[1])")
-            #expect(await desk.done("run approve gate").output.contains("\(open[0]) is approved"))
-            #expect(await desk.rota("run approve gate").code == .notFound)
-            #expect(await desk.done("kill gate").errors.contains("\(newest) has ended already"))
+            await cli.done("run refuse \(open[1])")
+            #expect(await cli.done("run approve gate").output.contains("\(open[0]) is approved"))
+            #expect(await cli.rota("run approve gate").code == .notFound)
+            #expect(await cli.done("kill gate").errors.contains("\(newest) has ended already"))
         }
     }
 
     @Test func `start several, and none if one is not there`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             func waiting() async -> Int? {
-                await desk.done("run list --state waiting -o json").document["items"]?.array?.count
+                await cli.done("run list --state waiting -o json").document["items"]?.array?.count
             }
             for name in ["a", "b"] {
-                try await desk.cluster.make(name)
-                try await desk.runs(1, of: name, ending: .failed)
+                try await cli.cluster.make(name)
+                try await cli.runs(1, of: name, ending: .failed)
             }
-            #expect(await desk.rota("job run a none").code == .notFound)
-            #expect(await desk.rota("run retry a 01JD8ZQ4V0000000000000000A").code == .notFound)
-            #expect(await desk.rota("job run a b --follow").code == .usage)
+            #expect(await cli.rota("job run a none").code == .notFound)
+            #expect(await cli.rota("run retry a 01JD8ZQ4V0000000000000000A").code == .notFound)
+            #expect(await cli.rota("job run a b --follow").code == .usage)
             #expect(await waiting() == 0)
-            #expect(await desk.done("job run a b a -o json").document["items"]?.array?.count == 2)
-            await desk.done("run retry a b")
+            #expect(await cli.done("job run a b a -o json").document["items"]?.array?.count == 2)
+            await cli.done("run retry a b")
             #expect(await waiting() == 4)
         }
     }
 
     @Test func `choose jobs by a filter, but never by an empty one`() async throws {
-        try await Desk.with { desk in
-            for name in ["a", "b", "c"] { try await desk.cluster.make(name) }
-            await desk.done("job set job/a job/b owner=ops")
+        try await TestCLI.with { cli in
+            for name in ["a", "b", "c"] { try await cli.cluster.make(name) }
+            await cli.done("job set job/a job/b owner=ops")
             let paused = "job list --filter state:paused -o name"
-            #expect(await desk.rota("job pause --filter ' '").code == .usage)
-            #expect(await desk.rota("job pause --filter bogus:x").code == .usage)
-            #expect(await desk.rota("job pause --filter owner:nobody").code == .notFound)
-            await desk.done("job pause --filter owner:ops --for 1h")
-            #expect(await desk.done(paused).output == "job/a\njob/b\n")
-            await desk.done("job resume --filter name:b")
-            #expect(await desk.done(paused).output == "job/a\n")
+            #expect(await cli.rota("job pause --filter ' '").code == .usage)
+            #expect(await cli.rota("job pause --filter bogus:x").code == .usage)
+            #expect(await cli.rota("job pause --filter owner:nobody").code == .notFound)
+            await cli.done("job pause --filter owner:ops --for 1h")
+            #expect(await cli.done(paused).output == "job/a\njob/b\n")
+            await cli.done("job resume --filter name:b")
+            #expect(await cli.done(paused).output == "job/a\n")
         }
     }
 
     @Test func `lead from a former name of a job to its current one`() async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.make("a")
+        try await TestCLI.with { cli in
+            try await cli.cluster.make("a")
             for (old, new) in [("a", "b"), ("b", "c")] {
-                await desk.done("job rename \(old) \(new)")
-                let answer = await desk.rota("why a")
+                await cli.done("job rename \(old) \(new)")
+                let answer = await cli.rota("why a")
                 #expect(answer.code == .notFound)
                 #expect(answer.errors.contains("The job a has been renamed to \(new)."))
             }
-            await desk.done("job rm c --yes")
-            #expect(await desk.rota("why a").errors.contains("There is no job a"))
+            await cli.done("job rm c --yes")
+            #expect(await cli.rota("why a").errors.contains("There is no job a"))
         }
     }
 
     @Test func `show an incident's recipients, and find an incident by its job`() async throws {
-        try await Desk.furnished { desk in
-            let earlier = desk.cluster.master.context.clock.now.advanced(by: .seconds(-7_200))
-            let late = try await desk.incident(.late, of: "hello", since: earlier)
-            let page = await desk.done("incident show \(late)").output
+        try await TestCLI.populated { cli in
+            let earlier = cli.cluster.master.context.clock.now.advanced(by: .seconds(-7_200))
+            let late = try await cli.incident(.late, of: "hello", since: earlier)
+            let page = await cli.done("incident show \(late)").output
             #expect(page.contains(/alert for +ada on channel\/ops by policy\/ops/), "\(page)")
             #expect(page.contains(/occurrences +\d/), "\(page)")
-            let recent = await desk.done("incident list --since 1h").output
+            let recent = await cli.done("incident list --since 1h").output
             #expect(recent.contains("✕ failed") && !recent.contains(late))
-            let answer = await desk.done("incident ack hello --for 2h").output
+            let answer = await cli.done("incident ack hello --for 2h").output
             #expect(answer.contains("incident/\(late) of hello is acknowledged until"))
-            let silences = await desk.done("silence list --filter of:hello -o name").output
+            let silences = await cli.done("silence list --filter of:hello -o name").output
             #expect(silences.split(separator: "\n").count == 2)
-            #expect(await desk.done("incident list").output.contains("– failed"))
+            #expect(await cli.done("incident list").output.contains("– failed"))
         }
     }
 
     @Test func `silence what is there, and warn of a pattern that fits nothing`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             for subject in ["hello", "north", "store", "'hel*'"] {
-                #expect(await desk.done("silence add \(subject)").errors == "")
+                #expect(await cli.done("silence add \(subject)").errors == "")
             }
-            #expect(await desk.done("silence add 'ello*'").errors.contains("No job or node"))
-            #expect(await desk.rota("silence add ello").code == .notFound)
+            #expect(await cli.done("silence add 'ello*'").errors.contains("No job or node"))
+            #expect(await cli.rota("silence add ello").code == .notFound)
         }
     }
 
     @Test func `list messages since a time, each with the sign of its state`() async throws {
-        try await Desk.furnished { desk in
-            #expect(await desk.done("message list --since 1h").output.contains("· waiting"))
-            #expect(await desk.done("message list --since tomorrow").output == "")
-            #expect(await desk.done("message list --job hello").output == "")
+        try await TestCLI.populated { cli in
+            #expect(await cli.done("message list --since 1h").output.contains("· waiting"))
+            #expect(await cli.done("message list --since tomorrow").output == "")
+            #expect(await cli.done("message list --job hello").output == "")
             // The limit counts what the filter leaves.
-            await desk.done("message send ops Later --title second")
-            let older = await desk.done("message list --filter -title:second -n 1").output
+            await cli.done("message send ops Later --title second")
+            let older = await cli.done("message list --filter -title:second -n 1").output
             #expect(older.contains("waiting") && !older.contains("second"))
         }
     }
 
     @Test func `explain the last start with why if a job has no schedule`() async throws {
-        try await Desk.with { desk in
-            await desk.done("job add hello --shell true")
-            #expect(await desk.done("why hello -o json").document["verdict"] == "not-due")
-            try await desk.runs(1, of: "hello", ending: .succeeded)
-            let told = await desk.done("why hello").output
+        try await TestCLI.with { cli in
+            await cli.done("job add hello --shell true")
+            #expect(await cli.done("why hello -o json").document["verdict"] == "not-due")
+            try await cli.runs(1, of: "hello", ending: .succeeded)
+            let told = await cli.done("why hello").output
             #expect(told.contains("attempt 1") && !told.contains("nothing was due"), "\(told)")
         }
     }
 
     @Test func `show why and job graph in the user's time zone`() async throws {
-        try await Desk.with { desk in
-            await desk.done("job add a --schedule '0 21 * * *' --shell true")
-            await desk.done("job add b --after a --shell true")
-            await desk.done("job add c --schedule '@at 2100-01-01T00:00:00Z' --shell true")
+        try await TestCLI.with { cli in
+            await cli.done("job add a --schedule '0 21 * * *' --shell true")
+            await cli.done("job add b --after a --shell true")
+            await cli.done("job add c --schedule '@at 2100-01-01T00:00:00Z' --shell true")
             for line in ["why a", "job graph a"] {
-                let said = await desk.done("\(line) --at '2100-01-02 06:00' --zone Asia/Tokyo")
+                let said = await cli.done("\(line) --at '2100-01-02 06:00' --zone Asia/Tokyo")
                     .output
                 #expect(
                     said.contains("2100-01-02T06:00:00+09:00") && !said.contains("00Z"),
                     "\(said)"
                 )
             }
-            let once = await desk.done("why c --zone Asia/Tokyo").output
+            let once = await cli.done("why c --zone Asia/Tokyo").output
             #expect(once.contains("@at 2100-01-01T00:00:00Z") && once.contains("09:00:00+09:00"))
         }
     }
 
     @Test func `show the set and version of every kind`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             let manifests =
                 "[{kind: calendar, name: a, spec: {weekdays: [mon]}}, "
                 + "{kind: pool, name: a, spec: {limit: 1}}]"
-            desk.state.withLock { $0.input = Array(manifests.utf8) }
-            await desk.done("apply -f - --set shop")
+            cli.state.withLock { $0.input = Array(manifests.utf8) }
+            await cli.done("apply -f - --set shop")
             for kind in ["calendar", "pool"] {
-                let page = await desk.done("\(kind) show a").output
+                let page = await cli.done("\(kind) show a").output
                 #expect(
                     page.contains(/set +shop/) && page.contains(/version +1, revision/),
                     "\(page)"
@@ -165,22 +165,22 @@ import Vocabulary
     }
 
     @Test func `name the zone of a schedule where it is not the reader's`() async throws {
-        try await Desk.with { desk in
-            let added = await desk.done(
+        try await TestCLI.with { cli in
+            let added = await cli.done(
                 "job add a --schedule '30 2 * * *' --tz America/New_York --shell true"
             )
             #expect(added.output.contains("(America/New_York)"))
-            await desk.done("job add b --schedule 'CRON_TZ=Asia/Shanghai 0 3 * * *' --shell true")
-            await desk.done("job add c --shell true")
+            await cli.done("job add b --schedule 'CRON_TZ=Asia/Shanghai 0 3 * * *' --shell true")
+            await cli.done("job add c --shell true")
             for line in ["job list", "job show a", "next", "status"] {
                 try await requireEventually {
-                    await desk.done(line).output.contains("02:30 every day (America/New_York)")
+                    await cli.done(line).output.contains("02:30 every day (America/New_York)")
                 }
                 #expect(
-                    await !desk.done("\(line) --zone America/Toronto").output.contains("(America")
+                    await !cli.done("\(line) --zone America/Toronto").output.contains("(America")
                 )
             }
-            let list = await desk.done("job list --zone Europe/Berlin").output
+            let list = await cli.done("job list --zone Europe/Berlin").output
             #expect(list.contains("(Asia/Shanghai)") && !list.contains("(UTC)"))
         }
     }

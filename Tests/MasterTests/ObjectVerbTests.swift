@@ -14,110 +14,110 @@ import Vocabulary
         ("job", "--shell true", "description"),
     ]
 
-    private func fill(_ desk: Desk) async {
+    private func fill(_ cli: TestCLI) async {
         for (kind, adding, field) in Self.samples {
-            for name in ["a", "b/1", "b/2"] { await desk.done("\(kind) add \(name) \(adding)") }
-            await desk.done("\(kind) set a \(field)=first")
+            for name in ["a", "b/1", "b/2"] { await cli.done("\(kind) add \(name) \(adding)") }
+            await cli.done("\(kind) set a \(field)=first")
         }
     }
 
-    private func spec(_ kind: String, _ name: String, _ desk: Desk) async -> Value? {
-        await desk.done("\(kind) show \(name) -o json").document["spec"]
+    private func spec(_ kind: String, _ name: String, _ cli: TestCLI) async -> Value? {
+        await cli.done("\(kind) show \(name) -o json").document["spec"]
     }
 
     @Test func `add, show, change and remove one of every kind`() async throws {
-        try await Desk.with { desk in
-            await fill(desk)
+        try await TestCLI.with { cli in
+            await fill(cli)
             for (kind, _, field) in Self.samples {
-                let page = await desk.done("\(kind) show a").output
+                let page = await cli.done("\(kind) show a").output
                 #expect(page.hasPrefix(kind) && page.contains("first"), "\(page)")
-                desk.state.withLock { $0.edit = { $0.replacing("first", with: "second") } }
-                let edited = await desk.done("\(kind) edit a -o json").document
+                cli.state.withLock { $0.edit = { $0.replacing("first", with: "second") } }
+                let edited = await cli.done("\(kind) edit a -o json").document
                 #expect(edited["spec"]?[field] == "second" && edited["version"] == 3, "\(kind)")
-                await desk.done("\(kind) set a 'b/*' \(field)=third")
-                #expect(await spec(kind, "b/2", desk)?[field] == "third")
-                await desk.done("\(kind) set a \(field)=")
-                #expect(await spec(kind, "a", desk)?[field] == nil)
-                #expect(await desk.rota("\(kind) set a none \(field)=x").code == .notFound)
-                #expect(await spec(kind, "a", desk)?[field] == nil)
-                let some = await desk.done("\(kind) list --filter name:b/ -n 1 -o name")
+                await cli.done("\(kind) set a 'b/*' \(field)=third")
+                #expect(await spec(kind, "b/2", cli)?[field] == "third")
+                await cli.done("\(kind) set a \(field)=")
+                #expect(await spec(kind, "a", cli)?[field] == nil)
+                #expect(await cli.rota("\(kind) set a none \(field)=x").code == .notFound)
+                #expect(await spec(kind, "a", cli)?[field] == nil)
+                let some = await cli.done("\(kind) list --filter name:b/ -n 1 -o name")
                 #expect(some.output == "\(kind)/b/1\n")
-                #expect(await desk.rota("\(kind) rm 'b/*'").code == .refused)
-                await desk.done("\(kind) rm 'b/*' --yes")
-                #expect(await desk.done("\(kind) list -o name").output == "\(kind)/a\n")
+                #expect(await cli.rota("\(kind) rm 'b/*'").code == .refused)
+                await cli.done("\(kind) rm 'b/*' --yes")
+                #expect(await cli.done("\(kind) list -o name").output == "\(kind)/a\n")
             }
         }
     }
 
     @Test func `never write over what somebody else has written meanwhile`() async throws {
-        try await Desk.with { desk in
-            await fill(desk)
-            let other = try await Desk(at: desk.cluster)
-            desk.state.withLock { $0.edit = { $0.replacing("theirs", with: "mine") } }
+        try await TestCLI.with { cli in
+            await fill(cli)
+            let other = try await TestCLI(at: cli.cluster)
+            cli.state.withLock { $0.edit = { $0.replacing("theirs", with: "mine") } }
             for (kind, adding, field) in Self.samples {
                 for (round, line) in ["set a \(field)=mine", "edit a"].enumerated() {
                     let theirs = "theirs\(round)"
-                    desk.state.withLock { state in
+                    cli.state.withLock { state in
                         state.interruption = {
                             await other.done("\(kind) set a \(field)=\(theirs)")
                         }
                     }
-                    #expect(await desk.rota("\(kind) \(line)").code == .conflict, "\(kind) \(line)")
-                    #expect(await spec(kind, "a", desk)?[field] == .string(theirs))
+                    #expect(await cli.rota("\(kind) \(line)").code == .conflict, "\(kind) \(line)")
+                    #expect(await spec(kind, "a", cli)?[field] == .string(theirs))
                 }
-                let again = await desk.rota("\(kind) edit a --from-saved")
+                let again = await cli.rota("\(kind) edit a --from-saved")
                 #expect(
                     again.errors.contains("You and another user both changed 1 field of \(kind)/a")
                 )
                 // A channel is replaced after a question.
                 let refusal: ExitCode = kind == "channel" ? .refused : .conflict
-                #expect(await desk.rota("\(kind) add a \(adding)").code == refusal)
+                #expect(await cli.rota("\(kind) add a \(adding)").code == refusal)
             }
         }
     }
 
     @Test func `neither lose nor show what a channel has sealed`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             let adding =
                 "channel add ops --type feishu --url https://chat.example/hush --secret hush"
-            await desk.done(adding)
-            desk.state.withLock { state in
+            await cli.done(adding)
+            cli.state.withLock { state in
                 state.edit = { text in
                     #expect(!text.contains("hush"))
                     return text + "  rate: 5\n"
                 }
             }
             for line in ["edit ops", "set ops secret=hush", "set ops rate=", "show ops", "list"] {
-                let outcome = await desk.done("channel \(line) -o json")
+                let outcome = await cli.done("channel \(line) -o json")
                 #expect(!(outcome.output + outcome.errors).contains("hush"))
             }
             // Only a sealed value that is still the same needs no question.
-            await desk.done(adding)
-            #expect(await desk.rota("channel set ops url=https://other.example/x").code == .failed)
-            await desk.done(adding)
+            await cli.done(adding)
+            #expect(await cli.rota("channel set ops url=https://other.example/x").code == .failed)
+            await cli.done(adding)
         }
     }
 
     @Test func `take a manifest of their own kind, and no other`() async throws {
-        try await Desk.with { desk in
-            let path = desk.cluster.folder + "/pool.yaml"
-            try CommandEnvironment.thisMachine(transport: desk).files
+        try await TestCLI.with { cli in
+            let path = cli.cluster.folder + "/pool.yaml"
+            try CommandEnvironment.thisMachine(transport: cli).files
                 .write(path, Array("{kind: pool, name: db, spec: {limit: 2}}".utf8), mode: 0o600)
-            #expect(await desk.rota("template add -f \(path)").errors.contains("not a template"))
-            await desk.done("pool add -f \(path)")
-            await desk.done("pool add big limit=9 -f \(path)")
-            #expect(await desk.done("pool list --filter limit:9 -o name").output == "pool/big\n")
+            #expect(await cli.rota("template add -f \(path)").errors.contains("not a template"))
+            await cli.done("pool add -f \(path)")
+            await cli.done("pool add big limit=9 -f \(path)")
+            #expect(await cli.done("pool list --filter limit:9 -o name").output == "pool/big\n")
         }
     }
 
     @Test func `set a pool with only a limit, and print the stored object`() async throws {
-        try await Desk.with { desk in
-            await desk.done("pool set db 3")
-            await desk.done("pool set db description=kept")
-            let pool = await desk.done("pool set db 4 -o json").document
+        try await TestCLI.with { cli in
+            await cli.done("pool set db 3")
+            await cli.done("pool set db description=kept")
+            let pool = await cli.done("pool set db 4 -o json").document
             #expect(pool["kind"] == "pool" && pool["name"] == "db" && pool["version"] == 3)
             #expect(pool["spec"] == ["limit": 4, "description": "kept"])
-            #expect(await desk.rota("pool set db four").code == .usage)
+            #expect(await cli.rota("pool set db four").code == .usage)
         }
     }
 }

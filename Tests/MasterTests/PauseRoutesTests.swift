@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these are to catch: a job that runs although somebody has stopped it for a reason.
+/// Guards against a job that runs although somebody has stopped it for a reason.
 @Suite(.tags(.integration), .serialized)
 struct `Pauses through a master` {
     private func paused(_ name: String, _ cluster: MasterCluster) async throws -> Value? {

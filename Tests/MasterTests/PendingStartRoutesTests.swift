@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What these are to catch: starts that nobody sees and nobody can take back.
+/// Guards against starts that nobody sees and nobody can take back.
 @Suite(.tags(.integration), .serialized)
 struct `Starts that wait` {
     @Test func `are listed with their cause, and cancelled singly or together`() async throws {
@@ -44,40 +44,40 @@ struct `Starts that wait` {
     }
 
     @Test func `say why no node can run them`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             func wait(of job: String) async throws -> Value? {
-                let list = try await desk.cluster.ask("GET", "/v1/triggers?job=\(job)").document
+                let list = try await cli.cluster.ask("GET", "/v1/triggers?job=\(job)").document
                 return list["items"]?.array?.first?["waits_coded"]
             }
-            await desk.done("pool set narrow 1")
-            await desk.done("job add holder --schedule @daily --shell true")
-            await desk.done("job add pooled --pool narrow --shell true")
-            await desk.done("job add far --on-tag zone=mars --shell true")
-            await desk.done("job run pooled far")
+            await cli.done("pool set narrow 1")
+            await cli.done("job add holder --schedule @daily --shell true")
+            await cli.done("job add pooled --pool narrow --shell true")
+            await cli.done("job add far --on-tag zone=mars --shell true")
+            await cli.done("job run pooled far")
             #expect(try await wait(of: "far")?["code"] == "awaits-able-node")
-            #expect(await desk.done("run list --state waiting --job far").output.contains("north"))
+            #expect(await cli.done("run list --state waiting --job far").output.contains("north"))
             #expect(try await wait(of: "pooled")?["code"] != "awaits-pool")
 
-            try await desk.cluster.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
-            await desk.done("job run billed")
+            try await cli.cluster.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
+            await cli.done("job run billed")
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
-            await desk.done("job cancel billed")
+            await cli.done("job cancel billed")
 
-            await desk.done("job cancel pooled")
-            await desk.done("job set holder pool=narrow")
-            await desk.done("job cancel far yearly")
-            await desk.done("job run holder")
-            #expect(try await TestRuns(desk.cluster).take().count == 1)
-            await desk.done("job run far")
-            await desk.done("job run pooled")
+            await cli.done("job cancel pooled")
+            await cli.done("job set holder pool=narrow")
+            await cli.done("job cancel far yearly")
+            await cli.done("job run holder")
+            #expect(try await TestRuns(cli.cluster).take().count == 1)
+            await cli.done("job run far")
+            await cli.done("job run pooled")
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])
-            let start = await desk.done("run list --state waiting --job pooled -o json").document
-            let why = await desk.done("why pooled --at \(start.items("items")[0].text("instant"))")
+            let start = await cli.done("run list --state waiting --job pooled -o json").document
+            let why = await cli.done("why pooled --at \(start.items("items")[0].text("instant"))")
             #expect(why.output.contains("for a free slot in the pool narrow"))
 
-            await desk.done("job add plain --shell true")
-            await desk.done("tenant set default running=1")
-            await desk.done("job run plain")
+            await cli.done("job add plain --shell true")
+            await cli.done("tenant set default running=1")
+            await cli.done("job run plain")
             #expect(try await wait(of: "plain")?["values"] == ["quota": "running", "limit": 1])
             // The quota will have room again, but no node will come by itself.
             #expect(try await wait(of: "far")?["code"] == "awaits-able-node")

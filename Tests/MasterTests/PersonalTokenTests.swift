@@ -112,10 +112,10 @@ struct `A personal token` {
     @Test func `is saved by rota login after single sign-on`() async throws {
         let provider = try FakeProvider()
         let cluster = try await provider.cluster()
-        let (desk, browser) = (try await Desk(at: cluster), Browser(cluster))
-        async let login = desk.done("login")
+        let (cli, browser) = (try await TestCLI(at: cluster), Browser(cluster))
+        async let login = cli.done("login")
         func shownCode() -> String? {
-            desk.state.withLock { $0.outcome.errors }.firstMatch(of: /device\?code=(\S+)/).map {
+            cli.state.withLock { $0.outcome.errors }.firstMatch(of: /device\?code=(\S+)/).map {
                 String($0.1)
             }
         }
@@ -150,7 +150,7 @@ struct `A personal token` {
         )
         try await provider.signIn(Browser(cluster), ["groups": ["ops"]])
         #expect(try await role(of: made.document.text("token"), cluster) == "admin")
-        await desk.done("user set ada --revoke-tokens")
+        await cli.done("user set ada --revoke-tokens")
         #expect(try await role(of: made.document.text("token"), cluster) == "401")
         try await cluster.end()
     }
@@ -253,8 +253,8 @@ struct `A personal token` {
     @Test func `leaves the tokens of services, which are listed when a role is lowered`()
         async throws
     {
-        try await Desk.with { desk in
-            let cluster = desk.cluster
+        try await TestCLI.with { cli in
+            let cluster = cli.cluster
             let lead = try await Browser(
                 cluster,
                 as: ["name": "lead", "role": "admin"],
@@ -274,10 +274,10 @@ struct `A personal token` {
             let direct = try await create("direct", with: lead)
             let indirect = try await create("indirect", with: direct)
             #expect(
-                await !desk.done("user set lead --mail lead@example.org").errors.contains("direct")
+                await !cli.done("user set lead --mail lead@example.org").errors.contains("direct")
             )
             for change in ["--app billing", "--role reader", "--role none"] {
-                let notes = await desk.done("user set lead --tenant shop \(change)").errors
+                let notes = await cli.done("user set lead --tenant shop \(change)").errors
                 #expect(
                     notes.contains(" direct, admin in shop") && notes.contains(" indirect, admin"),
                     "\(change)"
@@ -297,9 +297,9 @@ struct `A personal token` {
                 ]
             )
 
-            await desk.done("user set lead --tenant shop --role admin")
+            await cli.done("user set lead --tenant shop --role admin")
             let again = try await create("again", with: lead)
-            await desk.done("user set lead --tenant shop --role editor --revoke-tokens")
+            await cli.done("user set lead --tenant shop --role editor --revoke-tokens")
             #expect(
                 try await [role(of: again, cluster), role(of: lead, cluster)] == ["401", "editor"]
             )

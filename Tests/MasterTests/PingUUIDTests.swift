@@ -5,7 +5,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: an answer from which a reader learns how to ping.
+/// Guards against an answer from which a reader learns how to ping.
 @Suite struct `The uuid of a ping job` {
     private static let first = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
     private static let second = "0c1d2e3f-1111-4222-8333-444455556666"

@@ -18,94 +18,92 @@ import Vocabulary
             restartPolicy: OnFailure, containers: [{name: a, image: alpine, args: [$$1]}]}}}}
         """
 
-    private func desk(importing options: String) async throws -> Desk {
-        let desk = try await Desk(at: MasterCluster())
+    private func cli(importing options: String) async throws -> TestCLI {
+        let cli = try await TestCLI(at: MasterCluster())
         let folder = try TestFolder()
         let path = try folder.write(Self.cronJob, to: "a.yaml")
         #expect(
-            await desk.done("job import kubernetes \(path) \(options)").output.contains(
-                "no changes"
-            )
+            await cli.done("job import kubernetes \(path) \(options)").output.contains("no changes")
         )
         withExtendedLifetime(folder) {}
-        return desk
+        return cli
     }
 
     /// Starts the job, and has its node leave.
-    private func leavePod(_ desk: Desk) async throws -> (TestRuns, Grant) {
-        await desk.done("job run a")
-        let runs = try await TestRuns(desk.cluster)
+    private func leavePod(_ cli: TestCLI) async throws -> (TestRuns, Grant) {
+        await cli.done("job run a")
+        let runs = try await TestRuns(cli.cluster)
         let run = try #require(try await runs.take().first)
         try await runs.finish([run], as: .returned)
         return (runs, run)
     }
 
     @Test func `is imported or added as a container`() async throws {
-        let desk = try await desk(importing: "--container")
+        let cli = try await cli(importing: "--container")
         let expected: Value = ["image": "alpine", "argv": ["$1"], "pull": "always"]
-        await desk.done("job add b --image alpine --pull always --argv $1")
+        await cli.done("job add b --image alpine --pull always --argv $1")
         #expect(
-            try await desk.get("jobs").column("spec").map { $0["container"] } == [
+            try await cli.get("jobs").column("spec").map { $0["container"] } == [
                 expected, expected,
             ]
         )
-        try await desk.cluster.end()
+        try await cli.cluster.end()
     }
 
     @Test func `is imported as a Pod, which refuses what it cannot obey`() async throws {
-        let desk = try await desk(importing: "--cluster prod")
+        let cli = try await cli(importing: "--cluster prod")
         let spec: Value = ["containers": [["name": "a", "image": "alpine", "args": ["$$1"]]]]
         let expected: Value = ["cluster": "prod", "labels": ["app": "a"], "spec": spec]
-        #expect(try await desk.get("jobs/a")["spec"]?["pod"] == expected)
+        #expect(try await cli.get("jobs/a")["spec"]?["pod"] == expected)
         for (edit, words) in [
             "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
             "pod.spec.containers[0].image=b": "whole list", "pod.namespace=../a": "a name of",
-        ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
-        try await desk.cluster.end()
+        ] { #expect(await cli.rota("job set a " + edit).errors.contains(words), "\(edit)") }
+        try await cli.cluster.end()
     }
 
     @Test func `shows a Pod that nobody watches, and kills it by its first run`() async throws {
-        let desk = try await desk(importing: "--cluster prod")
-        let (runs, first) = try await leavePod(desk)
-        #expect(try await desk.get("runs/\(first.run)")["lost"] == false)
+        let cli = try await cli(importing: "--cluster prod")
+        let (runs, first) = try await leavePod(cli)
+        #expect(try await cli.get("runs/\(first.run)")["lost"] == false)
         for line in ["status", "why a", "run show a"] {
-            #expect(await desk.rota(line).output.contains("its Pod goes on"), "\(line)")
+            #expect(await cli.rota(line).output.contains("its Pod goes on"), "\(line)")
         }
         let next = RunID("7" + first.run.text.dropFirst())
-        _ = try await desk.cluster.store.applyFlowOrder(
+        _ = try await cli.cluster.store.applyFlowOrder(
             .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
             posting: []
         )
-        await desk.done("kill \(first.run) --yes")
-        #expect(try await desk.cluster.store.run(next)?.kill != nil)
-        try await desk.cluster.end()
+        await cli.done("kill \(first.run) --yes")
+        #expect(try await cli.cluster.store.run(next)?.kill != nil)
+        try await cli.cluster.end()
     }
 
     @Test(arguments: [(0, RunState.open), (31, .lost)])
     func `gives such a Pod up at a second kill`(seconds: Int, state: RunState) async throws {
-        let desk = try await desk(importing: "--cluster prod")
-        let (_, grant) = try await leavePod(desk)
-        let time = try #require(try await desk.cluster.store.run(grant.run)).claimedAt.advanced(
+        let cli = try await cli(importing: "--cluster prod")
+        let (_, grant) = try await leavePod(cli)
+        let time = try #require(try await cli.cluster.store.run(grant.run)).claimedAt.advanced(
             by: .seconds(-seconds)
         )
-        _ = try await desk.cluster.store.kill(
+        _ = try await cli.cluster.store.kill(
             KillOrder(run: grant.run, author: "li", grace: nil, requestedAt: time)
         )
-        await desk.done("kill \(grant.run) --yes")
-        #expect(try await desk.cluster.store.run(grant.run)?.state == state)
-        try await desk.cluster.end()
+        await cli.done("kill \(grant.run) --yes")
+        #expect(try await cli.cluster.store.run(grant.run)?.state == state)
+        try await cli.cluster.end()
     }
 
     @Test(arguments: [(5, 0), (61, 1)])
     func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
-        let desk = try await desk(importing: "--cluster prod")
-        let run = try #require(try await desk.cluster.store.run(leavePod(desk).1.run))
+        let cli = try await cli(importing: "--cluster prod")
+        let run = try #require(try await cli.cluster.store.run(leavePod(cli).1.run))
         let now = try #require(run.values.pod?.unwatchedSince).advanced(by: .seconds(seconds))
         var alerts = AlertMachine([])
         alerts.record(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
         #expect(alerts.incidents.count == count)
-        try await desk.cluster.end()
+        try await cli.cluster.end()
     }
 
     @Test func `gets advice that fits an image`() {
@@ -114,10 +112,10 @@ import Vocabulary
     }
 
     @Test func `keeps its tenant from being removed while its Pod goes on`() async throws {
-        let desk = try await desk(importing: "--cluster prod")
-        _ = try await leavePod(desk)
-        await desk.done("job rm a --yes")
-        #expect(await desk.rota("tenant rm default --yes").errors.contains("runs in progress"))
-        try await desk.cluster.end()
+        let cli = try await cli(importing: "--cluster prod")
+        _ = try await leavePod(cli)
+        await cli.done("job rm a --yes")
+        #expect(await cli.rota("tenant rm default --yes").errors.contains("runs in progress"))
+        try await cli.cluster.end()
     }
 }

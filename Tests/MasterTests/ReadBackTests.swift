@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: a list that one document makes unreadable for everybody.
+/// Guards against a list that one document makes unreadable for everybody.
 @Suite(.tags(.integration), .serialized)
 struct `A submitted object` {
     @Test func `is refused with a pointer if it could not be read back`() async throws {

@@ -11,19 +11,19 @@ import Vocabulary
 
 @testable import Master
 
-/// A desk before the chain `extract`, `load`, `report`, whose runs the test makes itself.
-struct ChainDesk {
-    let desk: Desk
+/// A command line and the chain `extract`, `load`, `report`, whose runs the test makes itself.
+struct ChainCLI {
+    let cli: TestCLI
     let runs: TestRuns
 
-    static func with(_ store: YardStore = .sqlite, _ work: (Self) async throws -> Void) async throws
+    static func with(_ store: TestStore = .sqlite, _ work: (Self) async throws -> Void) async throws
     {
-        try await Desk.with(store) { desk in
-            await desk.done("job add extract --schedule '0 2 * * *' --shell true")
-            try await desk.cluster.put("load", ["after": "extract", "shell": "true"])
-            try await desk.cluster.put("report", ["after": "load", "shell": "true"])
+        try await TestCLI.with(store) { cli in
+            await cli.done("job add extract --schedule '0 2 * * *' --shell true")
+            try await cli.cluster.put("load", ["after": "extract", "shell": "true"])
+            try await cli.cluster.put("report", ["after": "load", "shell": "true"])
             try await work(
-                Self(desk: desk, runs: try await TestRuns(desk.cluster, boot: BootIdentity.current))
+                Self(cli: cli, runs: try await TestRuns(cli.cluster, boot: BootIdentity.current))
             )
         }
     }
@@ -43,7 +43,7 @@ struct ChainDesk {
 
     /// The jobs whose starts wait.
     func waiting() async -> [String] {
-        let starts = await desk.done("run list --state waiting -o json").document
+        let starts = await cli.done("run list --state waiting -o json").document
         return starts.each("job").compactMap(\.string)
     }
 }
@@ -59,46 +59,46 @@ extension MasterCluster {
 
 @Suite struct `The command for a retry` {
     @Test func `keeps the instant and the parameters of a job without a chain`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            try await desk.cluster.put("close", ["shell": "true", "parameters": ["day": [:]]])
-            await desk.done("job run close -p day=monday")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            try await cli.cluster.put("close", ["shell": "true", "parameters": ["day": [:]]])
+            await cli.done("job run close -p day=monday")
             let first = try await chain.pass(.failed)[0]
-            await desk.done("run retry close")
+            await cli.done("run retry close")
             let second = try await chain.pass(.succeeded)[0]
-            let before = await desk.done("run show \(first) -o json").document
-            let after = await desk.done("run show \(second) -o json").document
+            let before = await cli.done("run show \(first) -o json").document
+            let after = await cli.done("run show \(second) -o json").document
             #expect(after["instant"] == before["instant"] && after["attempt"] == 2)
             #expect(after["parameters"] == ["day": "monday"])
-            #expect(await desk.done("run show close").output.contains("day=monday"))
+            #expect(await cli.done("run show close").output.contains("day=monday"))
         }
     }
 
     @Test func `shows a job that the retry did not reach as not run`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            try await desk.cluster.put("report", ["after": ["load": "failed"], "shell": "true"])
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            try await cli.cluster.put("report", ["after": ["load": "failed"], "shell": "true"])
+            await cli.done("job run extract")
             try await chain.pass(.succeeded, .failed, .succeeded)
-            await desk.done("run retry load")
+            await cli.done("run retry load")
             try await chain.pass(.succeeded)
-            let last = await desk.done("run tree load").output.split(separator: "\n").last ?? ""
+            let last = await cli.done("run tree load").output.split(separator: "\n").last ?? ""
             #expect(last.contains("not-run") && last.contains("before the chain was retried"))
         }
     }
 
     @Test func `asks for --again before it repeats a success, and plans it`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job run extract")
             try await chain.pass(.succeeded, .succeeded, .succeeded)
-            #expect(await desk.rota("run retry load").errors.contains("--again"))
-            #expect(await desk.rota("run retry load --again --graph").code == .usage)
-            let plan = await desk.done("run retry load --again --plan -o json").document
+            #expect(await cli.rota("run retry load").errors.contains("--again"))
+            #expect(await cli.rota("run retry load --again --graph").code == .usage)
+            let plan = await cli.done("run retry load --again --plan -o json").document
             #expect(plan["jobs"] == ["load"] && plan["following"] == ["report"])
-            #expect(await desk.done("run retry load --again --plan").output.contains("attempt 2"))
+            #expect(await cli.done("run retry load --again --plan").output.contains("attempt 2"))
             #expect(await chain.waiting() == [])
-            await desk.done("run retry load --again")
+            await cli.done("run retry load --again")
             #expect(await chain.waiting() == ["load"])
             try await chain.pass(.succeeded)
             #expect(await chain.waiting() == ["report"])
@@ -108,52 +108,52 @@ extension MasterCluster {
 
 @Suite struct `The command for a step done by hand` {
     @Test func `lets the chain go on, and says who did it`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job run extract")
             let failed = try await chain.pass(.succeeded, .failed)[1]
-            #expect(await desk.rota("run mark load failed").code == .usage)
-            #expect(await desk.rota("run mark load succeeded --set Rows=1").code != .done)
+            #expect(await cli.rota("run mark load failed").code == .usage)
+            #expect(await cli.rota("run mark load succeeded --set Rows=1").code != .done)
             #expect(await chain.waiting() == [])
             let line = "run mark load succeeded --set rows=7 --reason 'by psql' -o json"
-            let mark = await desk.done(line).document
+            let mark = await cli.done(line).document
             #expect(mark["results"] == ["rows": "7"] && mark.text("reason").contains("by psql"))
             #expect(await chain.waiting() == ["report"])
             let author = try #require(mark["marked"]?["by"]?.string)
-            #expect(await desk.done("run show \(failed)").output.contains("succeeded by \(author)"))
-            let entry = await desk.done("audit list -n 1 -o json").document["items"]?.array?.first
+            #expect(await cli.done("run show \(failed)").output.contains("succeeded by \(author)"))
+            let entry = await cli.done("audit list -n 1 -o json").document["items"]?.array?.first
             #expect(entry?["action"] == "run.mark" && "\(entry as Any)".contains("by psql"))
-            #expect(await desk.rota("run mark load succeeded").code != .done)
+            #expect(await cli.rota("run mark load succeeded").code != .done)
         }
     }
 
     @Test func `needs --force once another instant has been in a serial chain`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job set extract serial=true")
-            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job set extract serial=true")
+            await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             let run = try await chain.pass(.succeeded, .failed, .succeeded, .succeeded, .succeeded)[
                 1
             ]
-            let refusal = await desk.rota("run mark \(run) succeeded --utc").errors
+            let refusal = await cli.rota("run mark \(run) succeeded --utc").errors
             #expect(
                 refusal.contains(
                     "2020-01-02T02:00:00Z, ran after this one in the serial chain of load"
                 ),
                 "\(refusal)"
             )
-            await desk.done("run mark \(run) succeeded --force")
+            await cli.done("run mark \(run) succeeded --force")
             #expect(await chain.waiting() == ["report"])
         }
     }
 
     @Test func `gives no approval`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            try await desk.cluster.put("load", ["after": "extract", "approval": [:]])
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            try await cli.cluster.put("load", ["after": "extract", "approval": [:]])
+            await cli.done("job run extract")
             try await chain.pass(.succeeded, .failed)
-            #expect(await desk.rota("run mark load succeeded").code != .done)
+            #expect(await cli.rota("run mark load succeeded").code != .done)
             #expect(await chain.waiting() == [])
         }
     }
@@ -163,51 +163,51 @@ extension MasterCluster {
     private let line = "job backfill extract --from 2020-01-01 --to 2020-01-04 --yes -o json"
 
     @Test func `follow each instant through its chain, and cancel the rest`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            let id = await desk.done(line).document.text("id")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            let id = await cli.done(line).document.text("id")
             try await chain.pass(.succeeded, .failed, .succeeded)
             func states() async -> [Value] {
-                await desk.done("backfill show \(id) -o json").document.each("state")
+                await cli.done("backfill show \(id) -o json").document.each("state")
             }
             #expect(await states() == ["failed", "running", "waiting"])
-            #expect(await desk.done("backfill list").output.contains("0 of 3 succeeded, 1 failed"))
-            #expect(await desk.rota("backfill cancel \(id)").code == .refused)
-            await desk.done("backfill cancel \(id) --yes")
+            #expect(await cli.done("backfill list").output.contains("0 of 3 succeeded, 1 failed"))
+            #expect(await cli.rota("backfill cancel \(id)").code == .refused)
+            await cli.done("backfill cancel \(id) --yes")
             try await chain.pass(.succeeded, .succeeded)
             #expect(await chain.waiting() == [])
             #expect(await states().prefix(2) == ["failed", "succeeded"])
-            let end = await desk.rota("backfill show \(id) --wait")
+            let end = await cli.rota("backfill show \(id) --wait")
             #expect(end.code == .runFailed && end.output.contains("cancelled"))
         }
     }
 
     @Test func `list one that was sent in several pieces as one`() async throws {
-        try await ChainDesk.with { chain in
-            await chain.desk.done("job backfill extract --from 2020-01-01 --to 2021-06-01 --yes")
-            let all = await chain.desk.done("backfill list -o json").document
+        try await ChainCLI.with { chain in
+            await chain.cli.done("job backfill extract --from 2020-01-01 --to 2021-06-01 --yes")
+            let all = await chain.cli.done("backfill list -o json").document
             #expect(all.each("instants") == [517])
         }
     }
 
     @Test func `do not call a job edited that was created after the scheduled time`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done(line)
-            try await desk.cluster.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done(line)
+            try await cli.cluster.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
             try await chain.pass(.succeeded)
-            let why = await desk.done("why alarm --at 2020-01-01T02:00:00Z").output
+            let why = await cli.done("why alarm --at 2020-01-01T02:00:00Z").output
             #expect(why.contains("this job requires failed") && !why.contains("edited"), "\(why)")
         }
     }
 
     @Test func `let instants run side by side only if they are told to`() async throws {
-        try await ChainDesk.with { chain in
-            try await chain.desk.cluster.put(
+        try await ChainCLI.with { chain in
+            try await chain.cli.cluster.put(
                 "extract",
                 ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
             )
-            #expect(await chain.desk.done(line + " --parallel").document["serial"] == false)
+            #expect(await chain.cli.done(line + " --parallel").document["serial"] == false)
             for _ in 1...3 { #expect(try await chain.runs.take().count == 1) }
         }
     }
@@ -215,31 +215,31 @@ extension MasterCluster {
 
 @Suite struct `The commands for pauses` {
     @Test func `report an interrupted chain, and resume it with --continue`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job pause load")
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job pause load")
+            await cli.done("job run extract")
             try await chain.pass(.succeeded)
-            #expect(await desk.done("job resume load").errors.contains("resume load --continue"))
-            let why = await desk.done("why load").output
+            #expect(await cli.done("job resume load").errors.contains("resume load --continue"))
+            let why = await cli.done("why load").output
             #expect(why.contains("--continue") && !why.contains("until"), "\(why)")
             #expect(await chain.waiting() == [])
-            await desk.done("job resume load --continue")
+            await cli.done("job resume load --continue")
             try await chain.pass(.succeeded, .succeeded)
-            #expect(await desk.done("job resume load").errors.contains("interrupted") == false)
-            #expect(await desk.done("why load").output.contains("--continue") == false)
+            #expect(await cli.done("job resume load").errors.contains("interrupted") == false)
+            #expect(await cli.done("why load").output.contains("--continue") == false)
         }
     }
 
     @Test func `make --wait fail for a chain that a pause has interrupted`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job pause report")
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job pause report")
+            await cli.done("job run extract")
             try await chain.pass(.succeeded, .failed)
-            async let waited = desk.rota("run retry load --graph --wait")
+            async let waited = cli.rota("run retry load --graph --wait")
             try await requireEventually {
-                try await !desk.cluster.store.dueStarts(perJob: 9).isEmpty
+                try await !cli.cluster.store.dueStarts(perJob: 9).isEmpty
             }
             try await chain.pass(.succeeded)
             #expect(await waited.code == .runFailed)
@@ -247,49 +247,49 @@ extension MasterCluster {
     }
 
     @Test func `say that a pending start is waiting for the pause to end`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job run extract")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job run extract")
             try await chain.pass(.succeeded)
-            await desk.done("job pause load")
-            let starts = await desk.done("run list --state waiting -o json").document
+            await cli.done("job pause load")
+            let starts = await cli.done("run list --state waiting -o json").document
             #expect(starts.each("waits") == ["for its job's pause to end"])
-            #expect(await desk.done("why load").output.contains("pause to end"))
+            #expect(await cli.done("why load").output.contains("pause to end"))
         }
     }
 
     @Test func `plan a pause within a chain, and name the affected followers`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            let next = await desk.done("job next extract -n 2 -o json").output
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            let next = await cli.done("job next extract -n 2 -o json").output
             let due = try #require(next.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).last).0
             let start = due.replacing("T02", with: "T01")
-            let planned = await desk.done("job pause load --from \(start) --for 2h")
+            let planned = await cli.done("job pause load --from \(start) --for 2h")
             #expect((planned.output + planned.errors).contains("affects report"))
-            #expect(await desk.done("why load --at \(due) -o json").document["verdict"] == "paused")
+            #expect(await cli.done("why load --at \(due) -o json").document["verdict"] == "paused")
         }
     }
 
     @Test func `continue the interrupted times of a backfill one at a time`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job pause report")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job pause report")
             let line = "job backfill extract --from 2020-01-01 --to 2020-01-03 --yes -o json"
-            let backfill = await desk.done(line).document
+            let backfill = await cli.done(line).document
             #expect(backfill["paused_followers"] == ["report"])
             let id = backfill.text("id")
             try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
-            let cut = await desk.done("backfill show \(id) -o json").document
+            let cut = await cli.done("backfill show \(id) -o json").document
             #expect(
                 cut.each("state") == ["cut", "cut"] && cut.each("job") == ["report", "report"]
             )
-            async let resumed = desk.rota("job resume report --continue")
+            async let resumed = cli.rota("job resume report --continue")
             try await requireEventually {
-                desk.state.withLock { $0.outcome.errors.contains("until its chain finishes") }
+                cli.state.withLock { $0.outcome.errors.contains("until its chain finishes") }
             }
             for _ in 1...2 {
                 try await requireEventually {
-                    try await !desk.cluster.store.dueStarts(perJob: 9).isEmpty
+                    try await !cli.cluster.store.dueStarts(perJob: 9).isEmpty
                 }
                 try await chain.pass(.succeeded)
             }
@@ -298,47 +298,47 @@ extension MasterCluster {
     }
 
     @Test func `plan a pause that job next omits, and cancel it`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
             func next() async -> [String] {
-                let all = await desk.done("job next extract -n 4 -o json").output
+                let all = await cli.done("job next extract -n 4 -o json").output
                 return all.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).map { String($0.0) }
             }
             let before = await next()
             try #require(before.count == 4)
             let start = before[1].replacing("T02", with: "T01")
-            #expect(await desk.rota("job pause extract --from \(start)").code == .usage)
-            #expect(await desk.rota("job pause extract --from 2020-01-01 --for 1h").code == .usage)
-            await desk.done("job pause extract --from \(start) --for 26h --reason disks")
+            #expect(await cli.rota("job pause extract --from \(start)").code == .usage)
+            #expect(await cli.rota("job pause extract --from 2020-01-01 --for 1h").code == .usage)
+            await cli.done("job pause extract --from \(start) --for 26h --reason disks")
             #expect(await next().prefix(2) == [before[0], before[3]])
-            let page = await desk.done("job show extract").output
+            let page = await cli.done("job show extract").output
             #expect(page.contains("planned") && !page.contains("paused"))
-            #expect(await desk.done("export job").errors.contains("planned pauses"))
-            await desk.done("job resume extract")
+            #expect(await cli.done("export job").errors.contains("planned pauses"))
+            await cli.done("job resume extract")
             #expect(await next() != before)
-            await desk.done("job resume extract --planned")
+            await cli.done("job resume extract --planned")
             #expect(await next() == before)
         }
     }
 
     @Test func `plan a pause whose starts are omitted from the load forecast`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            await desk.done("job set extract schedule=@hourly")
-            let now = desk.cluster.master.context.clock.now
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            await cli.done("job set extract schedule=@hourly")
+            let now = cli.cluster.master.context.clock.now
             let day = Instant(unixSeconds: (now.unixSeconds / 86_400 + 2) * 86_400)
             let start = day.advanced(by: .seconds(5 * 3_600))
-            await desk.done("job pause extract --from \(start) --for 2h")
-            let load = try await desk.cluster.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
+            await cli.done("job pause extract --from \(start) --for 2h")
+            let load = try await cli.cluster.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
                 .document
             #expect(load.each("starts") == [22], "\(load)")
         }
     }
 
     @Test func `plan a silence whose length counts from its beginning`() async throws {
-        try await ChainDesk.with { chain in
+        try await ChainCLI.with { chain in
             let line = "silence add load --from 'tomorrow 22:00' --for 2h -o json"
-            let silence = await chain.desk.done(line).document
+            let silence = await chain.cli.done(line).document
             let start = try #require(silence["from"]?.instant)
             #expect(silence["until"]?.instant == start.advanced(by: .seconds(7_200)))
         }
@@ -347,43 +347,43 @@ extension MasterCluster {
 
 @Suite struct `Lists and pages` {
     @Test func `show the shards of a time as one row, and link to the failed one`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            try await desk.cluster.put("thumbs", ["shell": "true", "shards": 4])
-            await desk.done("job run thumbs")
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            try await cli.cluster.put("thumbs", ["shell": "true", "shards": 4])
+            await cli.done("job run thumbs")
             _ = try await chain.runs.take()
             let parts = try await chain.runs.take().sorted { $0.run < $1.run }
             let failed = parts[1].run.text
             try await chain.runs.finish([parts[1]], as: .failed)
             try await chain.runs.finish([parts[0], parts[2], parts[3]], as: .succeeded)
-            let rows = await desk.done("run list").output.split(separator: "\n").dropFirst()
+            let rows = await cli.done("run list").output.split(separator: "\n").dropFirst()
             #expect(rows.map { $0.hasPrefix(failed) && $0.hasSuffix("1 of 4 failed") } == [true])
-            #expect(await desk.done("run list --parts").output.matches(of: /\d\/4/).count == 4)
-            #expect(await desk.done("run list -o json").document.each("id").count == 4)
-            #expect(await desk.done("job list").output.contains("1 of 4 failed"))
-            #expect(await desk.done("run show thumbs -o name").output == "run/\(failed)\n")
-            #expect(await desk.done("run show \(parts[3].run)").output.contains(failed))
+            #expect(await cli.done("run list --parts").output.matches(of: /\d\/4/).count == 4)
+            #expect(await cli.done("run list -o json").document.each("id").count == 4)
+            #expect(await cli.done("job list").output.contains("1 of 4 failed"))
+            #expect(await cli.done("run show thumbs -o name").output == "run/\(failed)\n")
+            #expect(await cli.done("run show \(parts[3].run)").output.contains(failed))
         }
     }
 
     @Test func `show an approval as such, and scripts as running`() async throws {
-        try await ChainDesk.with { chain in
-            let desk = chain.desk
-            try await desk.cluster.put(
+        try await ChainCLI.with { chain in
+            let cli = chain.cli
+            try await cli.cluster.put(
                 "gate",
                 ["approval": ["by": ["ada"]], "description": "Ship?"]
             )
-            await desk.done("job run gate")
+            await cli.done("job run gate")
             #expect(try await chain.runs.take().count == 1)
             for line in [
                 "run list", "job list", "run show gate", "run tree gate",
                 "run list --state needs-approval",
             ] {
-                #expect(await desk.done(line).output.contains("needs-approval"), "\(line)")
+                #expect(await cli.done(line).output.contains("needs-approval"), "\(line)")
             }
-            let page = await desk.done("run show gate").output
+            let page = await cli.done("run show gate").output
             #expect(page.contains("Ship?") && page.contains("ada may approve or refuse until"))
-            #expect(await desk.done("run show gate -o json").document["state"] == "running")
+            #expect(await cli.done("run show gate -o json").document["state"] == "running")
         }
     }
 }

@@ -9,178 +9,175 @@ import Vocabulary
 
 @testable import Master
 
-extension ChainDesk {
+extension ChainCLI {
     fileprivate static let days = "--from 2020-01-01 --to 2020-01-04 --yes -o json"
 
     /// Makes the daily job `sync`, and runs it for three days before it was made.
     fileprivate func backfillSync(_ settings: String) async throws {
-        await desk.done("job add sync --schedule '0 6 * * *' --shell true")
-        await desk.done("job set sync \(settings)")
-        await desk.done("job backfill sync \(Self.days)")
+        await cli.done("job add sync --schedule '0 6 * * *' --shell true")
+        await cli.done("job set sync \(settings)")
+        await cli.done("job backfill sync \(Self.days)")
         try await pass(.succeeded, .succeeded, .succeeded)
     }
 }
 
 @Suite struct `A backfill that is repeated` {
-    private let line = "job backfill sync \(ChainDesk.days)"
+    private let line = "job backfill sync \(ChainCLI.days)"
 
-    @Test(arguments: YardStore.all)
-    func `leaves out the days whose runs are pruned`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
-            let desk = chain.desk
+    @Test(arguments: TestStore.all)
+    func `leaves out the days whose runs are pruned`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
+            let cli = chain.cli
             try await chain.backfillSync("keep.runs=1")
-            _ = try await desk.cluster.store.prune(StoreRetention())
-            await desk.done("job set sync keep.runs=50")
-            let why = await desk.done("why sync --at 2020-01-01T06:00:00Z -o json")
+            _ = try await cli.cluster.store.prune(StoreRetention())
+            await cli.done("job set sync keep.runs=50")
+            let why = await cli.done("why sync --at 2020-01-01T06:00:00Z -o json")
             #expect(why.document["verdict"] == "pruned" && why.output.contains("--again"))
-            await desk.done(line)
+            await cli.done(line)
             #expect(await chain.waiting() == [])
-            await desk.done(line + " --again")
+            await cli.done(line + " --again")
             #expect(await chain.waiting().count == 3)
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `leaves them out after fewer runs were kept for a while`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
+    @Test(arguments: TestStore.all)
+    func `leaves them out after fewer runs were kept for a while`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
             try await chain.backfillSync("keep.runs=40")
-            await chain.desk.done("job set sync keep.runs=1")
-            _ = try await chain.desk.cluster.store.prune(StoreRetention())
-            await chain.desk.done("job set sync keep.runs=50")
-            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
+            await chain.cli.done("job set sync keep.runs=1")
+            _ = try await chain.cli.cluster.store.prune(StoreRetention())
+            await chain.cli.done("job set sync keep.runs=50")
+            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `leaves out the days that may have run since the backup`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
-            await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
-            await chain.desk.done(line)
-            let store = chain.desk.cluster.store
+    @Test(arguments: TestStore.all)
+    func `leaves out the days that may have run since the backup`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
+            await chain.cli.done("job add sync --schedule '0 6 * * *' --shell true")
+            await chain.cli.done(line)
+            let store = chain.cli.cluster.store
             for start in try await store.pendingStarts(.tenant(nil), limit: 9).pendingStarts {
                 _ = try await store.cancel(start.id, of: start.key.job, by: "ann")
             }
             // What an acceptance leaves behind; a real one would end the master too.
-            let note = HistoryAcceptance(
-                ofEpoch: 1,
-                at: chain.desk.cluster.master.context.clock.now
-            )
+            let note = HistoryAcceptance(ofEpoch: 1, at: chain.cli.cluster.master.context.clock.now)
             try await store.post([.put(HistoryAcceptance.key, note.bytes)])
-            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
+            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `starts the days that were cancelled`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
-            await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
-            let id = await chain.desk.done(line).document.text("id")
+    @Test(arguments: TestStore.all)
+    func `starts the days that were cancelled`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
+            await chain.cli.done("job add sync --schedule '0 6 * * *' --shell true")
+            let id = await chain.cli.done(line).document.text("id")
             try await chain.pass(.succeeded)
-            await chain.desk.done("backfill cancel \(id) --yes")
-            await chain.desk.done("job set sync timeout=20m")
-            await chain.desk.done(line)
+            await chain.cli.done("backfill cancel \(id) --yes")
+            await chain.cli.done("job set sync timeout=20m")
+            await chain.cli.done(line)
             #expect(await chain.waiting().count == 2)
         }
     }
 
     @Test(arguments: [1, JobSpec.eraLimit + 2])
     func `runs no day again after edits of the jitter`(_ edits: Int) async throws {
-        try await ChainDesk.with { chain in
+        try await ChainCLI.with { chain in
             try await chain.backfillSync("jitter=30m")
             // With its schedule, so many edits would be refused just after six o'clock.
-            await chain.desk.done("job set sync 'schedule=0 0 6 1-3 1 ? 2020,2199'")
-            for edit in 1...edits { await chain.desk.done("job set sync jitter=\(edit + 40)m") }
-            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
+            await chain.cli.done("job set sync 'schedule=0 0 6 1-3 1 ? 2020,2199'")
+            for edit in 1...edits { await chain.cli.done("job set sync jitter=\(edit + 40)m") }
+            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
 
     /// Nodes take that jitter off again, to find the day of a precondition.
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `gives days before the job the jitter that it was made with`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await ChainDesk.with(store) { chain in
+        try await ChainCLI.with(store) { chain in
             try await chain.backfillSync("jitter=30m")
-            let run = await chain.desk.done("run show sync -o json").document
+            let run = await chain.cli.done("run show sync -o json").document
             #expect(run["instant"] == "2020-01-03T06:00:00Z")
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `says that the end of a precondition is not known`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
+    @Test(arguments: TestStore.all)
+    func `says that the end of a precondition is not known`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
             let spec: Value = ["schedule": "0 9 * * *", "after": "extract", "shell": "true"]
-            try await chain.desk.cluster.put("pay", spec)
-            await chain.desk.done("job backfill pay \(ChainDesk.days)")
+            try await chain.cli.cluster.put("pay", spec)
+            await chain.cli.done("job backfill pay \(ChainCLI.days)")
             #expect(try await chain.runs.take() == [])
-            let why = await chain.desk.done("why pay --at 2020-01-01T09:00:00Z").output
+            let why = await chain.cli.done("why pay --at 2020-01-01T09:00:00Z").output
             #expect(why.contains("no end of extract is known"), "\(why)")
         }
     }
 }
 
 @Suite struct `A repair after a backfill` {
-    @Test(arguments: YardStore.all)
-    func `retries the latest failed time, and names it`(_ store: YardStore) async throws {
-        try await ChainDesk.with(store) { chain in
-            let desk = chain.desk
-            await desk.done("job add sync --schedule '0 6 * * *' --shell true")
-            await desk.done("job backfill sync --from 2021-05-05 --to 2021-05-06 --yes")
+    @Test(arguments: TestStore.all)
+    func `retries the latest failed time, and names it`(_ store: TestStore) async throws {
+        try await ChainCLI.with(store) { chain in
+            let cli = chain.cli
+            await cli.done("job add sync --schedule '0 6 * * *' --shell true")
+            await cli.done("job backfill sync --from 2021-05-05 --to 2021-05-06 --yes")
             try await chain.pass(.failed)
-            await desk.done("job backfill sync --from 2020-01-01 --to 2020-01-02 --yes")
+            await cli.done("job backfill sync --from 2020-01-01 --to 2020-01-02 --yes")
             try await chain.pass(.succeeded)
-            let retry = await desk.done("run retry sync --utc")
+            let retry = await cli.done("run retry sync --utc")
             #expect((retry.output + retry.errors).contains("2021-05-05"))
-            let starts = await desk.done("run list --state waiting -o json").document
+            let starts = await cli.done("run list --state waiting -o json").document
             #expect(starts.each("instant") == ["2021-05-05T06:00:00Z"])
         }
     }
 
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `is refused for an overtaken instant, also after a restore`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await ChainDesk.with(store) { chain in
-            let desk = chain.desk
-            await desk.done("job set extract serial=true")
-            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+        try await ChainCLI.with(store) { chain in
+            let cli = chain.cli
+            await cli.done("job set extract serial=true")
+            await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             let runs = try await chain.pass(.succeeded, .failed, .succeeded, .failed)
             // A backup has the runs, and no steps.
-            let steps = try await desk.cluster.store.ledger(under: "local/flow/")
-            try await desk.cluster.store.post(steps.map { .remove($0.key) })
+            let steps = try await cli.cluster.store.ledger(under: "local/flow/")
+            try await cli.cluster.store.post(steps.map { .remove($0.key) })
             let old = runs[1]
             for line in [
                 "retry \(old) --graph --plan", "retry \(old)", "retry \(old) --graph",
                 "mark \(old) succeeded",
             ] {
-                let refusal = await desk.rota("run \(line)").errors
+                let refusal = await cli.rota("run \(line)").errors
                 try #require(refusal.contains("ran after this one in the serial chain"), "\(line)")
             }
-            await desk.done("run retry \(runs[3])")
+            await cli.done("run retry \(runs[3])")
         }
     }
 
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `suggests rerunning from the first job if a later time has passed the interrupted one`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await ChainDesk.with(store) { chain in
-            let desk = chain.desk
-            await desk.done("job set extract serial=true")
-            await desk.done("job pause report")
-            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+        try await ChainCLI.with(store) { chain in
+            let cli = chain.cli
+            await cli.done("job set extract serial=true")
+            await cli.done("job pause report")
+            await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             let runs = try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
-            #expect(await desk.rota("job resume report --continue").code == .conflict)
+            #expect(await cli.rota("job resume report --continue").code == .conflict)
             try await chain.pass(.succeeded)
-            let advice = await desk.done("job resume report").errors
+            let advice = await cli.done("job resume report").errors
             #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
             #expect(!advice.contains("--continue"))
-            await desk.done("job set extract keep.runs=1")
-            _ = try await desk.cluster.store.prune(StoreRetention())
-            let later = await desk.done("job resume report").errors
+            await cli.done("job set extract keep.runs=1")
+            _ = try await cli.cluster.store.prune(StoreRetention())
+            let later = await cli.done("job resume report").errors
             #expect(later.contains("rota job backfill extract --from 2020-01-01T02"), "\(later)")
         }
     }

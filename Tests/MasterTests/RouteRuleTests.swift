@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: answers that look like one to a question that nobody has understood.
+/// Guards against answers that look like one to a question that nobody has understood.
 @Suite struct `A route that validates its input` {
     private let reader = Principal(name: "li", tenant: "acme", role: .admin)
 
@@ -26,9 +26,7 @@ import Vocabulary
                 .role(.reader),
                 takes: ["limit", .list("state"), .toggle("watch")]
             ) { call in
-                .text(
-                    "\(call.values("state")) \(call.watches)"
-                )
+                .text("\(call.values("state")) \(call.watches)")
             },
             Route("POST", "/x", .role(.reader), takes: [.dryRun], body: ["reason"]) {
                 .text("\($0.isDryRun)")
@@ -37,10 +35,7 @@ import Vocabulary
                 .text("done")
             },
         ]
-        let router = Router(
-            routes: routes,
-            identify: { [reader] _ in reader }
-        ) { $1 }
+        let router = Router(routes: routes, identify: { [reader] _ in reader }) { $1 }
         let request = HTTPRequest(
             method: method,
             path: "/x",

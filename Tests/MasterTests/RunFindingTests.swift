@@ -8,72 +8,72 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 
 @Suite(.tags(.integration)) struct `The runs of many jobs` {
     @Test(arguments: [2, 21]) func `are filtered, page after page`(jobs: Int) async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
-                try await desk.save("job", name, plain)
+                try await cli.save("job", name, plain)
             }
-            _ = try await TestRuns(desk.cluster).start(desk.cluster.make("etl/0", tenant: "shop"))
+            _ = try await TestRuns(cli.cluster).start(cli.cluster.make("etl/0", tenant: "shop"))
             let wanted =
-                try await desk.runs(3, of: "etl/0", ending: .succeeded)
-                + desk.runs(2, of: "etl/1", ending: .failed)
-            for _ in 0..<3 { try await desk.runs(200, of: "other", ending: .succeeded) }
+                try await cli.runs(3, of: "etl/0", ending: .succeeded)
+                + cli.runs(2, of: "etl/1", ending: .failed)
+            for _ in 0..<3 { try await cli.runs(200, of: "other", ending: .succeeded) }
             var found: [Value] = []
             var cursor: String? = ""
             while let place = cursor {
-                let page = try await desk.get("runs?filter=name:etl/&limit=2&cursor=\(place)")
+                let page = try await cli.get("runs?filter=name:etl/&limit=2&cursor=\(place)")
                 found += page.column("id")
                 cursor = page["next"]?.string
             }
             #expect(found == wanted.sorted(by: >).map(Value.string))
             for query in ["state:failed", "etl&state=failed&said=1", "etl&job=etl/1"] {
                 #expect(
-                    try await desk.get("runs?filter=" + query).column("job") == ["etl/1", "etl/1"]
+                    try await cli.get("runs?filter=" + query).column("job") == ["etl/1", "etl/1"]
                 )
             }
-            #expect(try await desk.get("runs?filter=etl&job=other")["items"] == [])
+            #expect(try await cli.get("runs?filter=etl&job=other")["items"] == [])
         }
     }
 
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `are searched in batches, and unreadable logs are counted`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await Desk.with(store) { desk in
-            try await desk.save("job", "a", plain)
-            _ = try await TestRuns(desk.cluster).start(desk.cluster.make("a", tenant: "shop"))
-            let ids = try await desk.runs(205, of: "a", ending: .failed)
-            let page = try await desk.get("runs:search?q=x")
+        try await TestCLI.with(store) { cli in
+            try await cli.save("job", "a", plain)
+            _ = try await TestRuns(cli.cluster).start(cli.cluster.make("a", tenant: "shop"))
+            let ids = try await cli.runs(205, of: "a", ending: .failed)
+            let page = try await cli.get("runs:search?q=x")
             #expect(page["searched"] == 200 && page["unread"] == 200)
             #expect(page["next"] == .string(ids[5]) && page["items"] == [])
-            let told = await desk.done("run search x").errors
+            let told = await cli.done("run search x").errors
             #expect(told.contains("Searched 205 runs, back to") && told.contains("205 logs could"))
-            let whole = await desk.done("run search x -o json").document
+            let whole = await cli.done("run search x -o json").document
             #expect(whole["searched"] == 205 && whole["unread"] == 205 && whole["items"] == [])
             #expect(
-                await desk.done("run search x --state lost").errors
+                await cli.done("run search x --state lost").errors
                     == "Searched 0 runs: found in 0.\nThe runs of timers are not searched.\n"
             )
-            #expect(try await desk.cluster.ask("GET", "/v1/runs:search?q=").status == 400)
+            #expect(try await cli.cluster.ask("GET", "/v1/runs:search?q=").status == 400)
         }
     }
 }
 
 @Suite(.tags(.integration)) struct `The diff of a run` {
-    @Test(arguments: YardStore.all)
-    func `uses the previous success, even for a deleted job`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            try await desk.save("job", "a", plain)
-            let good = try await desk.runs(2, of: "a", ending: .succeeded)
-            for verb in ["pause", "resume"] { await desk.done("job \(verb) a") }
-            let same = try await desk.runs(1, of: "a", ending: .failed)[0]
-            await desk.done("job set a timeout=20m")
-            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
-            try await desk.runs(1, of: "a", ending: .succeeded)
-            #expect(try await desk.get("runs/\(good[0])/diff")["other"] == .null)
-            #expect(try await desk.get("runs/\(same)/diff")["changes"] == [])
-            #expect(await desk.done("run diff a \(same)").output.contains("version  3 → 4"))
-            await desk.done("job rm a --yes")
-            let diff = await desk.done("run diff \(bad) -o json").document
+    @Test(arguments: TestStore.all)
+    func `uses the previous success, even for a deleted job`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            try await cli.save("job", "a", plain)
+            let good = try await cli.runs(2, of: "a", ending: .succeeded)
+            for verb in ["pause", "resume"] { await cli.done("job \(verb) a") }
+            let same = try await cli.runs(1, of: "a", ending: .failed)[0]
+            await cli.done("job set a timeout=20m")
+            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
+            try await cli.runs(1, of: "a", ending: .succeeded)
+            #expect(try await cli.get("runs/\(good[0])/diff")["other"] == .null)
+            #expect(try await cli.get("runs/\(same)/diff")["changes"] == [])
+            #expect(await cli.done("run diff a \(same)").output.contains("version  3 → 4"))
+            await cli.done("job rm a --yes")
+            let diff = await cli.done("run diff \(bad) -o json").document
             #expect(diff["other"]?["id"] == .string(good[1]) && diff["lines_complete"] == false)
             #expect(
                 diff["changes"] == [["kind": "version", "name": "", "before": "1", "after": "4"]]
@@ -85,35 +85,35 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 
     @Test func `finds the last success behind thousands of failures`() async throws {
-        try await Desk.with { desk in
-            try await desk.save("job", "a", plain)
-            let good = try await desk.runs(1, of: "a", ending: .succeeded)[0]
-            for _ in 0..<25 { try await desk.runs(200, of: "a", ending: .failed) }
-            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
-            #expect(try await desk.get("runs/\(bad)/diff")["other"]?["id"] == .string(good))
+        try await TestCLI.with { cli in
+            try await cli.save("job", "a", plain)
+            let good = try await cli.runs(1, of: "a", ending: .succeeded)[0]
+            for _ in 0..<25 { try await cli.runs(200, of: "a", ending: .failed) }
+            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
+            #expect(try await cli.get("runs/\(bad)/diff")["other"]?["id"] == .string(good))
         }
     }
 
     @Test func `shows only the runs and secrets that the caller may list`() async throws {
-        try await Desk.with { desk in
-            try await desk.save("secret", "db", ["value": "our-value"])
-            try await desk.save("job", "bill/a", plain.with(["secrets": ["DB": "secret:db"]]))
-            try await desk.save("job", "shop/a", plain)
-            let own = try await desk.runs(2, of: "bill/a", ending: .succeeded)[1]
-            let foreign = try await desk.runs(2, of: "shop/a", ending: .succeeded)[1]
-            let before = try await desk.get("runs/\(own)/diff")
-            try await desk.cluster.make("a", tenant: "shop")
-            try await desk.save("secret", "db", ["value": "their-value"], in: "shop")
-            #expect(try await desk.get("runs/\(own)/diff") == before)
-            try await desk.save("secret", "db", ["value": "our-new-value"])
-            #expect(try await desk.get("runs/\(own)/diff").column("name", of: "secrets") == ["db"])
-            let token = await desk.done("token add app --app bill --role reader").output.trimmed
-            try await desk.catchUp()
+        try await TestCLI.with { cli in
+            try await cli.save("secret", "db", ["value": "our-value"])
+            try await cli.save("job", "bill/a", plain.with(["secrets": ["DB": "secret:db"]]))
+            try await cli.save("job", "shop/a", plain)
+            let own = try await cli.runs(2, of: "bill/a", ending: .succeeded)[1]
+            let foreign = try await cli.runs(2, of: "shop/a", ending: .succeeded)[1]
+            let before = try await cli.get("runs/\(own)/diff")
+            try await cli.cluster.make("a", tenant: "shop")
+            try await cli.save("secret", "db", ["value": "their-value"], in: "shop")
+            #expect(try await cli.get("runs/\(own)/diff") == before)
+            try await cli.save("secret", "db", ["value": "our-new-value"])
+            #expect(try await cli.get("runs/\(own)/diff").column("name", of: "secrets") == ["db"])
+            let token = await cli.done("token add app --app bill --role reader").output.trimmed
+            try await cli.catchUp()
             for (path, status) in [
                 ("\(own)/diff", 200), ("\(foreign)/diff", 404),
                 ("\(own)/diff?with=\(foreign)", 404),
             ] {
-                let response = try await desk.cluster.ask(
+                let response = try await cli.cluster.ask(
                     "GET",
                     "/v1/runs/\(path)",
                     token: String(token)
@@ -124,80 +124,76 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `compares a shard with the same shard`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            try await desk.save("job", "a", ["shell": "true", "shards": 3])
-            let node = try await TestRuns(desk.cluster)
+    @Test(arguments: TestStore.all)
+    func `compares a shard with the same shard`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            try await cli.save("job", "a", ["shell": "true", "shards": 3])
+            let node = try await TestRuns(cli.cluster)
             for state in [RunState.succeeded, .failed] {
-                _ = try await desk.cluster.ask("POST", "/v1/jobs/a/runs")
+                _ = try await cli.cluster.ask("POST", "/v1/jobs/a/runs")
                 for _ in 0..<2 { try await node.finish(node.take(), as: state) }
             }
-            let failed = try await desk.get("runs?state=failed")["items"]?.array ?? []
+            let failed = try await cli.get("runs?state=failed")["items"]?.array ?? []
             #expect(failed.count == 3)
             for run in failed {
                 #expect(
-                    try await desk.get("runs/\(run.text("id"))/diff")["other"]?["shard"]
+                    try await cli.get("runs/\(run.text("id"))/diff")["other"]?["shard"]
                         == run["shard"]
                 )
             }
         }
     }
 
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `uses a shard of the last success if the number of shards has changed`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await Desk.with(store) { desk in
-            let node = try await TestRuns(desk.cluster)
+        try await TestCLI.with(store) { cli in
+            let node = try await TestRuns(cli.cluster)
             for (count, state) in [(2, RunState.succeeded), (3, .failed)] {
-                try await desk.save("job", "a", ["shell": "true", "shards": .of(count)])
-                _ = try await desk.cluster.ask("POST", "/v1/jobs/a/runs")
+                try await cli.save("job", "a", ["shell": "true", "shards": .of(count)])
+                _ = try await cli.cluster.ask("POST", "/v1/jobs/a/runs")
                 for _ in 0..<2 { try await node.finish(node.take(), as: state) }
             }
             var others: [String: String] = [:]
-            for run in try await desk.get("runs?state=failed")["items"]?.array ?? [] {
-                let diff = try await desk.get("runs/\(run.text("id"))/diff")
+            for run in try await cli.get("runs?state=failed")["items"]?.array ?? [] {
+                let diff = try await cli.get("runs/\(run.text("id"))/diff")
                 others[run.text("shard")] = diff["other"]?["shard"]?.string
             }
             #expect(others["1/3"] == "1/2" && others["2/3"] == "2/2" && others["3/3"] != nil)
         }
     }
 
-    @Test(arguments: YardStore.all)
-    func `is refused for a manual mark, which stats ignore too`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            try await desk.save("job", "a", plain)
-            try await desk.runs(1, of: "a", ending: .succeeded)
-            try await desk.runs(1, of: "a", ending: .failed)
-            await desk.done("run mark a succeeded")
-            #expect(await desk.rota("run diff a").code != .done)
-            #expect(await desk.done("job stats a").output.contains("2, of which 1 failed"))
+    @Test(arguments: TestStore.all)
+    func `is refused for a manual mark, which stats ignore too`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            try await cli.save("job", "a", plain)
+            try await cli.runs(1, of: "a", ending: .succeeded)
+            try await cli.runs(1, of: "a", ending: .failed)
+            await cli.done("run mark a succeeded")
+            #expect(await cli.rota("run diff a").code != .done)
+            #expect(await cli.done("job stats a").output.contains("2, of which 1 failed"))
         }
     }
 
-    @Test(arguments: YardStore.all)
+    @Test(arguments: TestStore.all)
     func `is refused across jobs or tenants, and does not show a ping's uuid`(
-        _ store: YardStore
+        _ store: TestStore
     ) async throws {
-        try await Desk.with(store) { desk in
+        try await TestCLI.with(store) { cli in
             let uuid = "5f0c9a7e-3b1d-4c62-a8e0-7d915b34c6f2"
-            try await desk.save(
-                "job",
-                "a",
-                ["ping": ["period": "1d", "uuid": .string(uuid)]]
-            )
-            try await desk.runs(1, of: "a", ending: .succeeded)
-            try await desk.save("job", "a", plain)
-            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
-            let text = await desk.done("run diff a").output
+            try await cli.save("job", "a", ["ping": ["period": "1d", "uuid": .string(uuid)]])
+            try await cli.runs(1, of: "a", ending: .succeeded)
+            try await cli.save("job", "a", plain)
+            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
+            let text = await cli.done("run diff a").output
             #expect(text.contains("ping") && !text.contains(uuid.prefix(8)))
             for (name, tenant, status) in [("b", "default", 400), ("a", "shop", 404)] {
-                let other = try await TestRuns(desk.cluster).start(
-                    desk.cluster.make(name, tenant: tenant)
+                let other = try await TestRuns(cli.cluster).start(
+                    cli.cluster.make(name, tenant: tenant)
                 )
                 #expect(
-                    try await desk.cluster.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
+                    try await cli.cluster.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
                         .status == status
                 )
             }
@@ -206,29 +202,29 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 }
 
 @Suite(.tags(.integration)) struct `A job's stats` {
-    @Test(arguments: YardStore.all)
-    func `have every day, and the edits that were no pauses`(_ store: YardStore) async throws {
-        try await Desk.with(store) { desk in
-            try await desk.save("job", "a", plain)
-            #expect(try await desk.get("jobs/a/stats")["usual_ms"] == .null)
+    @Test(arguments: TestStore.all)
+    func `have every day, and the edits that were no pauses`(_ store: TestStore) async throws {
+        try await TestCLI.with(store) { cli in
+            try await cli.save("job", "a", plain)
+            #expect(try await cli.get("jobs/a/stats")["usual_ms"] == .null)
             for line in ["pause a", "resume a", "set a timeout=20m"] {
-                await desk.done("job " + line)
+                await cli.done("job " + line)
             }
-            try await desk.runs(2, of: "a", ending: .succeeded)
-            try await desk.runs(1, of: "a", ending: .failed)
-            let stats = await desk.done("job stats a --days 90 -o json").document
+            try await cli.runs(2, of: "a", ending: .succeeded)
+            try await cli.runs(1, of: "a", ending: .failed)
+            let stats = await cli.done("job stats a --days 90 -o json").document
             let days = stats.column("day", of: "days").compactMap(\.string)
             #expect(Set(days).count == 90 && days == days.sorted())
             #expect(stats.column("version", of: "edits") == [4])
             #expect(stats["usual_ms"]?.integer != nil && stats["trend"] == .null)
-            let page = await desk.done("job stats a --days 5").output
+            let page = await cli.done("job stats a --days 5").output
             for words in ["3, of which 1 failed", "···█", "last: version 4", "nobody is notified"] {
                 #expect(page.contains(words))
             }
-            await desk.done("job rm a --yes")
-            #expect(await desk.done("job stats a").output.contains("3, of which"))
-            #expect(await desk.rota("job stats b").code == .notFound)
-            #expect(try await desk.cluster.ask("GET", "/v1/jobs/a/stats?days=91").status == 400)
+            await cli.done("job rm a --yes")
+            #expect(await cli.done("job stats a").output.contains("3, of which"))
+            #expect(await cli.rota("job stats b").code == .notFound)
+            #expect(try await cli.cluster.ask("GET", "/v1/jobs/a/stats?days=91").status == 400)
         }
     }
 }

@@ -5,7 +5,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: lists that look complete and are not.
+/// Guards against lists that look complete and are not.
 @Suite(.tags(.integration), .serialized)
 struct `A list of a job's runs` {
     @Test func `is there for as long as the runs are, also when the job is deleted`() async throws {

@@ -10,51 +10,50 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `The rota secret command` {
-    private func rota(_ line: String, given input: [UInt8], _ desk: Desk) async -> Desk.Outcome {
-        desk.state.withLock { $0.input = input }
-        return await desk.rota(line)
+    private func rota(_ line: String, given input: [UInt8], _ cli: TestCLI) async -> TestCLI.Outcome
+    {
+        cli.state.withLock { $0.input = input }
+        return await cli.rota(line)
     }
 
-    private func value(_ desk: Desk) async -> String? {
+    private func value(_ cli: TestCLI) async -> String? {
         let key = ObjectKey(tenant: "default", kind: .secret, name: "db")
-        let vault = desk.cluster.master.context.keys.keys.ring.vault
-        let record = try? await desk.cluster.store.object(key)
+        let vault = cli.cluster.master.context.keys.keys.ring.vault
+        let record = try? await cli.cluster.store.object(key)
         return record.flatMap { EncryptedValues(of: $0).decrypted(by: vault)?["value"]?.string }
     }
 
     @Test func `stores what it reads as a secret's file would be read`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             let most = String(repeating: "\u{1}", count: SecretSpec.valueBytes)
             for (input, stored) in [
                 ("a\n", "a"), ("\u{FEFF}b\r\n", "b"), (" c\n\nd\n\n", " c\n\nd\n"), ("007", "007"),
                 ("sealed:hidden", "sealed:hidden"), ("密码", "密码"), (most + "\n", most),
             ] {
-                #expect(await rota("secret set db", given: Array(input.utf8), desk).code == .done)
-                #expect(await value(desk) == stored)
+                #expect(await rota("secret set db", given: Array(input.utf8), cli).code == .done)
+                #expect(await value(cli) == stored)
             }
             for input: [UInt8] in [
                 [], [10], [0xFF, 0xFE, 97, 0], [97, 0], Array((most + "x").utf8),
             ] {
-                let outcome = await rota("secret set db", given: input, desk)
+                let outcome = await rota("secret set db", given: input, cli)
                 #expect(outcome.code == .failed && outcome.errors.contains("nothing was stored"))
-                #expect(await value(desk) == most)
+                #expect(await value(cli) == most)
             }
         }
     }
 
     @Test func `changes value and description, each without the other`() async throws {
-        try await Desk.with { desk in
-            #expect(await rota("secret add db description=Shop", given: [97], desk).code == .done)
-            #expect(await rota("secret add db", given: [98], desk).code == .conflict)
-            let described = await rota("secret set db description=Bank -q", given: [98], desk)
-            #expect(
-                described.code == .done && described.errors.contains("value was not changed")
-            )
-            #expect(await value(desk) == "a")
-            let set = await rota("secret set db -o json", given: [99], desk).document
+        try await TestCLI.with { cli in
+            #expect(await rota("secret add db description=Shop", given: [97], cli).code == .done)
+            #expect(await rota("secret add db", given: [98], cli).code == .conflict)
+            let described = await rota("secret set db description=Bank -q", given: [98], cli)
+            #expect(described.code == .done && described.errors.contains("value was not changed"))
+            #expect(await value(cli) == "a")
+            let set = await rota("secret set db -o json", given: [99], cli).document
             #expect(set["spec"] == ["description": "Bank"])
             #expect(set["status"]?["value_set"] != nil)
-            #expect(await value(desk) == "c")
+            #expect(await value(cli) == "c")
         }
     }
 
@@ -63,19 +62,19 @@ import Vocabulary
         "set db value=hunter2 description=x",
     ])
     func `takes no value from the command line, and does not repeat it`(line: String) async throws {
-        try await Desk.with { desk in
-            let outcome = await rota("secret \(line)", given: [97], desk)
+        try await TestCLI.with { cli in
+            let outcome = await rota("secret \(line)", given: [97], cli)
             #expect(outcome.code == .usage && !outcome.errors.contains("hunter2"))
-            #expect(await value(desk) == nil)
+            #expect(await value(cli) == nil)
         }
     }
 
     @Test(arguments: ["!hunter2", "*hunter2", "&hunter2 x", "@hunter2", "%hunter2"])
     func `does not echo a secret value in a YAML syntax error`(value: String) async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             for field in ["value", "secret", "description"] {
                 let text = Array("name: a\nspec:\n  \(field): \(value)\n".utf8)
-                let errors = await rota("apply --check -f -", given: text, desk)
+                let errors = await rota("apply --check -f -", given: text, cli)
                 let said = errors.output + errors.errors
                 #expect(
                     said.contains("line 3") && said.contains("hunter2") == (field == "description")
@@ -89,31 +88,31 @@ import Vocabulary
         "name: a\nspec: {description: @ops, value: hunter2}\n", "spec:\n  'value': @hunter2\n",
     ])
     func `does not echo a secret value in unusually formatted YAML`(text: String) async throws {
-        try await Desk.with { desk in
-            let outcome = await rota("apply --check -f -", given: Array(text.utf8), desk)
+        try await TestCLI.with { cli in
+            let outcome = await rota("apply --check -f -", given: Array(text.utf8), cli)
             let said = outcome.output + outcome.errors
             #expect(said.contains("may be a secret") && !said.contains("hunter2"), "\(said)")
         }
     }
 
     @Test func `lists which have no value`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             let manifests =
                 "[{kind: secret, name: a, spec: {}}, {kind: secret, name: b, spec: {value: x}}]"
-            #expect(await rota("apply -f -", given: Array(manifests.utf8), desk).code == .done)
-            let missing = await desk.done("secret list --filter value:missing -o name")
+            #expect(await rota("apply -f -", given: Array(manifests.utf8), cli).code == .done)
+            let missing = await cli.done("secret list --filter value:missing -o name")
             #expect(missing.output == "secret/a\n")
             #expect(missing.errors.contains("rota secret set a"))
-            let troubles = await desk.done("status -o json").document.items("attention")
+            let troubles = await cli.done("status -o json").document.items("attention")
             #expect(troubles.map { $0["hint"] } == ["rota secret show a"])
         }
     }
 
     @Test func `leaves no digest in the store by which a value could be guessed`() async throws {
-        try await Desk.with { desk in
+        try await TestCLI.with { cli in
             let body: Value = ["items": [["kind": "secret", "name": "db", "spec": ["value": "a"]]]]
             for key in ["k1", "k2", "k2"] {
-                let answer = try await desk.cluster.ask(
+                let answer = try await cli.cluster.ask(
                     "POST",
                     "/v1/apply",
                     body,
@@ -121,7 +120,7 @@ import Vocabulary
                 )
                 #expect(answer.status == 200)
             }
-            let kept = try await desk.cluster.store.ledger(
+            let kept = try await cli.cluster.store.ledger(
                 in: LedgerRange(under: "local/request/"),
                 limit: 9
             )

@@ -83,14 +83,14 @@ struct `Signing in` {
 
     @Test func `ends with its session, password or user`() async throws {
         let cluster = try await MasterCluster()
-        let (desk, phone) = (try await Browser(cluster, as: ["name": "ada"]), Browser(cluster))
+        let (cli, phone) = (try await Browser(cluster, as: ["name": "ada"]), Browser(cluster))
         func statuses() async throws -> [Int] {
-            try await [desk.send("GET", "/v1/jobs").status, phone.send("GET", "/v1/jobs").status]
+            try await [cli.send("GET", "/v1/jobs").status, phone.send("GET", "/v1/jobs").status]
         }
         _ = try await phone.signIn("ada")
         #expect(try await statuses() == [200, 200])
-        let id = try await desk.send("GET", "/v1/sessions").document.each("id").last?.string ?? ""
-        _ = try await desk.send("DELETE", "/v1/sessions/\(id)")
+        let id = try await cli.send("GET", "/v1/sessions").document.each("id").last?.string ?? ""
+        _ = try await cli.send("DELETE", "/v1/sessions/\(id)")
         #expect(try await statuses() == [200, 401])
         _ = try await phone.signIn("ada")
         for (old, status) in [("guessed", 422), (Browser.password, 204)] {

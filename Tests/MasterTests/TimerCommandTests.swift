@@ -12,10 +12,10 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `The routes of timers` {
-    private let path = TimerDesk.path
+    private let path = TimerCLI.path
 
     @Test func `say whether a cancel has come in time`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let cluster = timers.cluster
             #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
             #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
@@ -42,7 +42,7 @@ import Vocabulary
         ("order:4711", "order:4711"), ("a%2Fb%20%25", "a/b %"), ("x:retry", "x:retry"),
     ])
     func `take any key`(written: String, key: String) async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             #expect(
                 try await timers.cluster.ask("PUT", "\(path)/\(written)", ["in": "1h"]).document[
                     "key"
@@ -50,14 +50,14 @@ import Vocabulary
                     == .string(key)
             )
             #expect(
-                await timers.desk.done("timer show order '\(key)' -o json").document["key"]
+                await timers.cli.done("timer show order '\(key)' -o json").document["key"]
                     == .string(key)
             )
         }
     }
 
     @Test func `refuse a batch whole, and say which item is wrong`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let large = Value.string(String(repeating: "x", count: 70_000))
             let wrong: [(Value, String)] = [
                 (["key": "k"], "in"),
@@ -97,7 +97,7 @@ import Vocabulary
     }
 
     @Test func `clamp a due time before 1970 to the start of 1970`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let answer = try await timers.cluster.ask(
                 "PUT",
                 path + "/a",
@@ -108,7 +108,7 @@ import Vocabulary
     }
 
     @Test func `refuse a payload that would not reach the task`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let body: Value = ["in": "1h", "payload": 1]
             try await timers.cluster.put(
                 "order",
@@ -124,7 +124,7 @@ import Vocabulary
     }
 
     @Test func `page through all states, the failed first`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             _ = try await timers.batch(
                 (0..<230).map { ["key": .string("k\($0)"), "in": $0 < 5 ? "0s" : "1h"] }
             )
@@ -155,7 +155,7 @@ import Vocabulary
         sets: [Int],
         lists: [Int]
     ) async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let cluster = timers.cluster
             try await cluster.put(
                 "cancel",
@@ -183,8 +183,8 @@ import Vocabulary
     }
 
     @Test func `keep to the tenant's quota, also with cancels`() async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("tenant set default timers=1")
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("tenant set default timers=1")
             #expect(try await timers.cluster.ask("PUT", path + "/a", ["in": "1h"]).status == 201)
             #expect(
                 try await timers.cluster.ask("PUT", path + "/b", ["in": "1h"]).document["code"]
@@ -201,17 +201,17 @@ import Vocabulary
 
 @Suite struct `The commands for timers` {
     @Test func `list failed timers as one problem, until they are retried`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
-            for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 0s") }
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
+            for key in ["a", "b", "c"] { await cli.done("timer set order \(key) --in 0s") }
             try await timers.run(as: .failed)
-            await desk.done("timer set order good --in 0s")
+            await cli.done("timer set order good --in 0s")
             try await timers.run(as: .succeeded)
-            #expect(await desk.rota("status").output.contains("timers that have failed: 3"))
-            let page = await desk.done("job show order").output
+            #expect(await cli.rota("status").output.contains("timers that have failed: 3"))
+            let page = await cli.done("job show order").output
             #expect(page.contains("rota timer list order --state failed"))
             #expect(page.contains(/\nb +✕ failed/) && !page.contains("good"), "\(page)")
-            #expect(await desk.done("why order --timer a").output.contains("shop is down"))
+            #expect(await cli.done("why order --timer a").output.contains("shop is down"))
             let metrics = String(
                 decoding: try await timers.cluster.send("GET", "/metrics").body,
                 as: UTF8.self
@@ -220,18 +220,18 @@ import Vocabulary
                 metrics.contains(#"rota_timers{tenant="default",job="order",state="failed"} 3"#)
             )
             #expect(metrics.contains(#"rota_timer_delay_seconds{tenant="default",job="order"} 0"#))
-            #expect(await desk.rota("timer cancel order a").code == .conflict)
-            #expect(await desk.rota("timer retry order good").code == .conflict)
-            #expect(await desk.done("timer retry order --state failed").output.contains("2 timers"))
-            #expect(await desk.done("audit list").output.contains("timer.retry"))
+            #expect(await cli.rota("timer cancel order a").code == .conflict)
+            #expect(await cli.rota("timer retry order good").code == .conflict)
+            #expect(await cli.done("timer retry order --state failed").output.contains("2 timers"))
+            #expect(await cli.done("audit list").output.contains("timer.retry"))
             #expect(try await timers.run(as: .succeeded).count == 2)
-            #expect(await desk.rota("status").output.contains("timers that") == false)
+            #expect(await cli.rota("status").output.contains("timers that") == false)
         }
     }
 
     @Test func `repair a timer, and not its run`() async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("timer set order a --in 0s")
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("timer set order a --in 0s")
             let run = try #require(try await timers.run(as: .failed).first).run
             for (verb, body) in [("retry", [:]), ("mark", ["state": "succeeded"])]
                 as [(String, Value)]
@@ -246,44 +246,44 @@ import Vocabulary
         "set order .. --in 0s", "show order .", "cancel order a ..", "retry order ..",
     ])
     func `refuse a key that consists only of dots`(line: String) async throws {
-        try await TimerDesk.with { timers async throws in
-            #expect(await timers.desk.rota("timer " + line).errors.contains("cannot be only dots"))
-            #expect(try await timers.cluster.ask("GET", TimerDesk.path).document["items"] == [])
+        try await TimerCLI.with { timers async throws in
+            #expect(await timers.cli.rota("timer " + line).errors.contains("cannot be only dots"))
+            #expect(try await timers.cluster.ask("GET", TimerCLI.path).document["items"] == [])
         }
     }
 
     @Test func `say that a pause holds one`() async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("job pause order")
-            await timers.desk.done("timer set order a --in 0s --payload '{\"n\":1}'")
-            #expect(await timers.desk.done("timer show order a").output.contains("pause to end"))
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("job pause order")
+            await timers.cli.done("timer set order a --in 0s --payload '{\"n\":1}'")
+            #expect(await timers.cli.done("timer show order a").output.contains("pause to end"))
         }
     }
 
     @Test(arguments: [("30m", false), ("2h", true), ("4h", false)])
     func `say that a planned pause will hold one`(delay: String, isHeld: Bool) async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("job pause order --from 1h --for 2h")
-            await timers.desk.done("timer set order a --in \(delay)")
-            let verdict = await timers.desk.done("why order --timer a").output
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("job pause order --from 1h --for 2h")
+            await timers.cli.done("timer set order a --in \(delay)")
+            let verdict = await timers.cli.done("why order --timer a").output
             #expect(verdict.contains("and then for its job's pause to end") == isHeld)
         }
     }
 
     @Test(arguments: ["job rm order", "apply --prune -f -"])
     func `say how many would go with their job, before the question`(line: String) async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             func errors() async -> String {
-                desk.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
-                return await desk.rota(line).errors
+                cli.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
+                return await cli.rota(line).errors
             }
-            await desk.done("timer set order done --in 0s")
+            await cli.done("timer set order done --in 0s")
             try await timers.run(as: .succeeded)
             #expect(await errors().contains("timers") == false)
-            await desk.done("timer set order failed --in 0s")
+            await cli.done("timer set order failed --in 0s")
             try await timers.run(as: .failed)
-            await desk.done("timer set order waiting --in 1h")
+            await cli.done("timer set order waiting --in 1h")
             let said = await errors()
             #expect(
                 said.contains("job/order: the job's waiting, running and failed timers")
@@ -294,45 +294,45 @@ import Vocabulary
     }
 
     @Test func `lead from a job to its timers' runs, and tell each run's own end`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             for state in [RunState.succeeded, .failed] {
-                await desk.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
+                await cli.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
                 let run = try #require(try await timers.run(as: state).first).run
                 let tree = try await timers.cluster.ask("GET", "/v1/runs/\(run)/tree").document
                 #expect(tree.each("state") == [.string(state.rawValue)])
             }
             for line in ["run logs order", "kill order --yes"] {
-                #expect(await desk.rota(line).errors.contains("rota timer list order"))
+                #expect(await cli.rota(line).errors.contains("rota timer list order"))
             }
         }
     }
 
     @Test func `do not show a job as new once its timers have run`() async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("timer set order a --in 0s")
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("timer set order a --in 0s")
             try await timers.run(as: .succeeded)
             for line in ["job list", "job show order"] {
-                #expect(await timers.desk.done(line).output.contains(" new") == false)
+                #expect(await timers.cli.done(line).output.contains(" new") == false)
             }
-            #expect(await timers.desk.done("job show order").output.contains("Failed") == false)
+            #expect(await timers.cli.done("job show order").output.contains("Failed") == false)
         }
     }
 
     @Test func `leave no timer with a job that would not start it`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
-            await desk.done("timer set order a --in 1h")
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
+            await cli.done("timer set order a --in 1h")
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
             #expect(
                 try await timers.cluster.ask("POST", "/v1/apply", plain).document["code"]
                     == "timers-left"
             )
-            await desk.done("timer cancel order --state waiting --yes")
+            await cli.done("timer cancel order --state waiting --yes")
             #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)
-            #expect(await desk.rota("timer set order b --in 1h").errors.contains("timers.keep"))
-            await desk.done("job set order timers.keep=1d")
-            await desk.done("timer set order b --in 1h")
+            #expect(await cli.rota("timer set order b --in 1h").errors.contains("timers.keep"))
+            await cli.done("job set order timers.keep=1d")
+            await cli.done("timer set order b --in 1h")
         }
     }
 
@@ -346,7 +346,7 @@ import Vocabulary
         ] as [Value]
     )
     func `refuse a field that timers would not obey`(_ fields: Value) async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let all = (["shell": "true", "timers": [:]] as Value).with(fields.object ?? [:])
             let spec = Value.object((all.object ?? [:]).filter { $1 != .null })
             let answer = try await timers.cluster.ask(

@@ -12,76 +12,74 @@ import Vocabulary
 
 @Suite struct `Timers in daily operation` {
     @Test func `are counted when somebody asks why their job has not run`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
-            #expect(await desk.done("why order").output.contains("it has no timers"))
-            await desk.done("timer set order a --in 0s")
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
+            #expect(await cli.done("why order").output.contains("it has no timers"))
+            await cli.done("timer set order a --in 0s")
             try await timers.run(as: .failed)
-            await desk.done("timer set order b --in 1h")
-            var verdict = await desk.done("why order").output
+            await cli.done("timer set order b --in 1h")
+            var verdict = await cli.done("why order").output
             #expect(verdict.contains("1 waiting, 1 failed") && verdict.contains("the next is due"))
             #expect(!verdict.contains("nothing was due"))
-            await desk.done("job pause order")
-            await desk.done("timer set order c --in 0s")
-            verdict = await desk.done("why order").output
+            await cli.done("job pause order")
+            await cli.done("timer set order c --in 0s")
+            verdict = await cli.done("why order").output
             #expect(verdict.contains("and is waiting for its job's pause to end"))
         }
     }
 
     @Test func `show in their pool once they are due`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             func since() async throws -> Value? {
                 try await timers.cluster.ask("GET", "/v1/pools/shop").document["status"]?[
                     "timers_due_since"
                 ]
             }
-            await desk.done("pool set shop 1")
-            await desk.done("job set order pool=shop")
-            await desk.done("timer set order later --in 1h")
+            await cli.done("pool set shop 1")
+            await cli.done("job set order pool=shop")
+            await cli.done("timer set order later --in 1h")
             #expect(try await since() == nil)
-            await desk.done("timer set order a --in 0s")
-            let timer = try await timers.cluster.ask("GET", TimerDesk.path + "/a").document
+            await cli.done("timer set order a --in 0s")
+            let timer = try await timers.cluster.ask("GET", TimerCLI.path + "/a").document
             #expect(try await since() == timer["at"])
-            #expect(await desk.done("pool list").output.contains("TIMERS DUE"))
+            #expect(await cli.done("pool list").output.contains("TIMERS DUE"))
         }
     }
 
     @Test func `say that they wait for their share of a quota`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let node = try await timers.cluster.open("north")
             await node.join()
             try await requireEventually { timers.cluster.master.context.gossip.members.count == 2 }
-            await timers.desk.done("tenant set default running=2")
-            for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
+            await timers.cli.done("tenant set default running=2")
+            for key in ["a", "b"] { await timers.cli.done("timer set order \(key) --in 0s") }
             let running = try await timers.run(as: nil).map(\.cause.timer?.text)
-            let verdict = await timers.desk.done(
-                "why order --timer \(running == ["a"] ? "b" : "a")"
-            )
+            let verdict = await timers.cli.done("why order --timer \(running == ["a"] ? "b" : "a")")
             #expect(verdict.output.contains("only 1 of the slots in the tenant's quota running=2"))
             await node.gossip.leave()
         }
     }
 
     @Test func `report a full quota as a problem of the job with the most timers`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             try await timers.cluster.put("other", ["shell": "true", "timers": [:]])
-            await desk.done("tenant set default timers=3")
-            for line in ["other a", "order a"] { await desk.done("timer set \(line) --in 1h") }
-            #expect(await desk.rota("status").output.contains("timers=3") == false)
-            await desk.done("timer set order b --in 1h")
-            let lines = await desk.rota("status").output.split(separator: "\n")
+            await cli.done("tenant set default timers=3")
+            for line in ["other a", "order a"] { await cli.done("timer set \(line) --in 1h") }
+            #expect(await cli.rota("status").output.contains("timers=3") == false)
+            await cli.done("timer set order b --in 1h")
+            let lines = await cli.rota("status").output.split(separator: "\n")
                 .filter { $0.contains("timers=3") }
             #expect(lines.count == 1 && lines.allSatisfy { $0.contains("order") })
         }
     }
 
     @Test func `hide no other trouble if their tenant cannot be read`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let store = timers.cluster.store
-            await timers.desk.done("tenant set default timers=1")
-            await timers.desk.done("timer set order a --in 1h")
+            await timers.cli.done("tenant set default timers=1")
+            await timers.cli.done("timer set order a --in 1h")
             let summary = try await store.timerSummary()
             #expect(try await store.fullTimerQuotas(in: summary).count == 1)
             let later = Array(#"{"of_a_later_release": 1}"#.utf8)
@@ -101,12 +99,12 @@ import Vocabulary
         ] as [(Value, String?)]
     )
     func `block an edit that would make them fail`(edit: Value, fault: String?) async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             let spec: Value = [
                 "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
             ]
             try await timers.cluster.put("order", spec)
-            await timers.desk.done("timer set order a --in 1h --payload 1 -p n=x")
+            await timers.cli.done("timer set order a --in 1h --payload 1 -p n=x")
             let items: Value = [
                 "items": [["name": "order", "spec": spec.with(edit.object ?? [:])]]
             ]
@@ -114,30 +112,30 @@ import Vocabulary
             guard let fault else { return #expect(answer.status == 200, "\(answer.document)") }
             #expect(answer.document["code"] == "timer-would-fail")
             #expect(answer.document.text("detail").contains(fault))
-            await timers.desk.done("timer cancel order a")
+            await timers.cli.done("timer cancel order a")
             #expect(try await timers.cluster.ask("POST", "/v1/apply", items).status == 200)
         }
     }
 
     @Test func `are in the audit log when many are cancelled at once`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
-            for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 1h") }
-            await desk.done("timer cancel order a")
-            #expect(await desk.done("audit list").output.contains("timer.cancel") == false)
-            await desk.done("timer cancel order --state waiting --yes")
-            #expect(await desk.done("audit list").output.contains("timer.cancel"))
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
+            for key in ["a", "b", "c"] { await cli.done("timer set order \(key) --in 1h") }
+            await cli.done("timer cancel order a")
+            #expect(await cli.done("audit list").output.contains("timer.cancel") == false)
+            await cli.done("timer cancel order --state waiting --yes")
+            #expect(await cli.done("audit list").output.contains("timer.cancel"))
         }
     }
 
     @Test func `are not listed as expired once their job no longer accepts timers`() async throws {
-        try await TimerDesk.with { timers async throws in
-            await timers.desk.done("timer set order a --in 0s")
+        try await TimerCLI.with { timers async throws in
+            await timers.cli.done("timer set order a --in 0s")
             try await timers.run(as: nil, within: .seconds(-1))
-            #expect(await timers.desk.rota("status").output.contains("expired"))
+            #expect(await timers.cli.rota("status").output.contains("expired"))
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
             #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)
-            #expect(await timers.desk.rota("status").output.contains("expired") == false)
+            #expect(await timers.cli.rota("status").output.contains("expired") == false)
         }
     }
 }

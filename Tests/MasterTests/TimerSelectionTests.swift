@@ -8,7 +8,7 @@ import Vocabulary
 
 @Suite struct `A list of timers` {
     @Test func `has a timer once, even if it ends while the list is read`() async throws {
-        try await TimerDesk.with { timers async throws in
+        try await TimerCLI.with { timers async throws in
             _ = try await timers.batch((0..<60).map { ["key": .string("k\($0)"), "in": "0s"] })
             let (store, grants) = (timers.cluster.store, try await timers.run(as: nil))
             for grant in grants {
@@ -20,7 +20,7 @@ import Vocabulary
                     ending: RunEnding(legacyText: "")
                 )
                 let end = TimerEnd(success, of: try #require(grant.cause.timer))
-                async let list = timers.cluster.ask("GET", TimerDesk.path)
+                async let list = timers.cluster.ask("GET", TimerCLI.path)
                 _ = try await store.timers(
                     TimerOrder(.finish([end]), of: grant.key.job),
                     posting: []
@@ -33,10 +33,10 @@ import Vocabulary
 
 @Suite struct `Timers after an outage` {
     @Test func `are counted, listed and changed by the same filters`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             func keys(_ filters: String) async -> [String] {
-                await desk.done("timer list order -o name \(filters)").output.split(separator: "\n")
+                await cli.done("timer list order -o name \(filters)").output.split(separator: "\n")
                     .map(String.init).sorted()
             }
             let failures: [([String], Vocabulary.ExitStatus?)] = [
@@ -44,17 +44,17 @@ import Vocabulary
                 (["us-2"], nil),
             ]
             for (keys, exit) in failures {
-                for key in keys { await desk.done("timer set order \(key) --in 0s") }
+                for key in keys { await cli.done("timer set order \(key) --in 0s") }
                 try await timers.run(as: .failed, exit: exit)
             }
-            let why = await desk.done("why order").output
+            let why = await cli.done("why order").output
             for line in [
                 "3 failed: HTTP 429", "1 failed: exit 42", "1 failed: shop is down",
                 "--reason '=HTTP 429'",
             ] {
                 #expect(why.contains(line))
             }
-            #expect(await desk.done("timer list order").output.contains("HTTP 429"))
+            #expect(await cli.done("timer list order").output.contains("HTTP 429"))
             let cases = [
                 "--reason http": ["eu-1", "eu-2", "us-1"], "--reason =exit": [],
                 "--reason 42": ["eu-3"],
@@ -64,25 +64,25 @@ import Vocabulary
             for (filters, expected) in cases {
                 #expect(await keys(filters) == expected, "\(filters)")
             }
-            let retry = await desk.done("timer retry order --reason 429 --prefix eu")
+            let retry = await cli.done("timer retry order --reason 429 --prefix eu")
             #expect(retry.errors.contains("Selected 2 failed timers"))
             #expect(await keys("--state waiting") == ["eu-1", "eu-2"])
-            let unconfirmed = await desk.rota("timer cancel order --prefix eu")
+            let unconfirmed = await cli.rota("timer cancel order --prefix eu")
             #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
-            #expect(await desk.rota("timer cancel order --since 1h --yes").code == .usage)
-            #expect(await desk.done("timer list order --until now -n 1").errors.contains("More"))
-            #expect(await desk.rota("timer cancel order --prefix= --yes").code == .usage)
+            #expect(await cli.rota("timer cancel order --since 1h --yes").code == .usage)
+            #expect(await cli.done("timer list order --until now -n 1").errors.contains("More"))
+            #expect(await cli.rota("timer cancel order --prefix= --yes").code == .usage)
             _ = try await timers.batch([["key": "eu-1", "op": "cancel", "if_state": "failed"]])
             #expect(await keys("--state cancelled") == [])
-            await desk.done("timer cancel order --prefix us --yes")
+            await cli.done("timer cancel order --prefix us --yes")
             #expect(await keys("--state cancelled") == ["us-1", "us-2"])
         }
     }
 
     @Test func `are not retried unasked if they may have run before a restore`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let (desk, store) = (timers.desk, timers.cluster.store)
-            await desk.done("timer set order plain --in 0s")
+        try await TimerCLI.with { timers async throws in
+            let (cli, store) = (timers.cli, timers.cluster.store)
+            await cli.done("timer set order plain --in 0s")
             let job = try #require(try await timers.run(as: .failed).first).key.job
             let saved = TimerRecord(
                 TimerID(TimerKey("old"), of: job),
@@ -91,51 +91,51 @@ import Vocabulary
             )
             _ = try await store.timers(TimerOrder(.restore([saved]), of: job), posting: [])
             for selection in ["--state failed", "old"] {
-                let refused = await desk.rota("timer retry order \(selection)")
+                let refused = await cli.rota("timer retry order \(selection)")
                 #expect(refused.code == .refused && refused.errors.contains("before a restore"))
             }
             #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["plain"])
-            await desk.done("timer retry order --reason restore --yes")
+            await cli.done("timer retry order --reason restore --yes")
             #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["old"])
         }
     }
 
     @Test func `keep their payload when they are moved, started or run again`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
-            await desk.done("timer set order a --in 0s --payload [1.50]")
-            await desk.done("timer move order a --in 1h")
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
+            await cli.done("timer set order a --in 0s --payload [1.50]")
+            await cli.done("timer move order a --in 1h")
             #expect(try await timers.run(as: .succeeded).isEmpty)
-            #expect(await desk.rota("timer rerun order a").code == .conflict)
+            #expect(await cli.rota("timer rerun order a").code == .conflict)
             for verb in ["start", "rerun"] {
-                await desk.done("timer \(verb) order a")
+                await cli.done("timer \(verb) order a")
                 #expect(
                     try await timers.run(as: .succeeded).map { $0.inputs[InputName.payload] } == [
                         "[1.50]"
                     ]
                 )
             }
-            #expect(await desk.rota("timer start order a").code == .conflict)
+            #expect(await cli.rota("timer start order a").code == .conflict)
             #expect(
-                try await timers.cluster.ask("DELETE", TimerDesk.path + "/typo").document["unknown"]
+                try await timers.cluster.ask("DELETE", TimerCLI.path + "/typo").document["unknown"]
                     == true
             )
-            #expect(await desk.rota("timer rerun order typo").code == .notFound)
+            #expect(await cli.rota("timer rerun order typo").code == .notFound)
         }
     }
 
     @Test func `are not pruned with their job unless the command says so`() async throws {
-        try await TimerDesk.with { timers async throws in
-            let desk = timers.desk
+        try await TimerCLI.with { timers async throws in
+            let cli = timers.cli
             func prune(_ options: String) async -> ExitCode {
-                desk.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
-                return await desk.rota("apply --prune \(options) -f -").code
+                cli.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
+                return await cli.rota("apply --prune \(options) -f -").code
             }
-            await desk.done("timer set order a --in PT1H")
+            await cli.done("timer set order a --in PT1H")
             #expect(await prune("--yes") == .refused)
-            await desk.done("timer show order a")
+            await cli.done("timer show order a")
             #expect(await prune("--yes --delete-timers") == .done)
-            #expect(await desk.rota("timer show order a").code == .notFound)
+            #expect(await cli.rota("timer show order a").code == .notFound)
         }
     }
 }

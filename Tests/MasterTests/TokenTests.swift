@@ -10,7 +10,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: a token that works on after it was taken back, and the wrong one taken.
+/// Guards against a token that works on after it was taken back, and the wrong one taken.
 @Suite(.tags(.integration))
 struct `Tokens` {
     private func record(_ digits: String, name: String = "li") -> ObjectRecord {

@@ -35,12 +35,12 @@ import Vocabulary
                 "http://c:1/"
             ]
         )
-        #expect(await client.desk.done("audit list").output.contains("group.delete"))
+        #expect(await client.cli.done("audit list").output.contains("group.delete"))
         #expect(
             try await client.send("POST /logout").header("set-cookie")?.contains("Max-Age=0")
                 == true
         )
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `tell when a job is due, and how its runs have ended`() async throws {
@@ -60,7 +60,7 @@ import Vocabulary
         let id = added.json.text("content")
         try await client.send("GET /jobinfo/start?id=" + id)
         for state in [RunState.succeeded, .failed, nil] {
-            _ = try await client.desk.runs(1, of: "a-" + id, ending: state)
+            _ = try await client.cli.runs(1, of: "a-" + id, ending: state)
         }
         let row = try await client.get("/jobinfo/pageList").items("data")[0]
         #expect(row["triggerNextTime"] == 2_209_021_200_000 && row["triggerLastTime"] != 0)
@@ -74,7 +74,7 @@ import Vocabulary
             let page = try await client.send("POST /joblog/pageList", filter).json
             #expect(page.column("handleCode", of: "data") == codes, "\(filter)")
         }
-        try await client.desk.cluster.end()
+        try await client.cli.cluster.end()
     }
 
     @Test func `do not count the jobs of workers`() async throws {

@@ -2,7 +2,7 @@ import HTTPService
 import MemberAPI
 import Testing
 
-/// What these are to catch: an IPv6 address cut at its first colon, and one told without brackets.
+/// Guards against an IPv6 address cut at its first colon, and one told without brackets.
 struct `A member's address` {
     @Test(arguments: [
         ("127.0.0.1:0", nil, "127.0.0.1:8471"),

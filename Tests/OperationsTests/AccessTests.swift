@@ -7,7 +7,7 @@ import Operations
 import Testing
 import Vocabulary
 
-/// What these are to catch: another way to ask that forgets to look at who asks.
+/// Guards against another way to ask that forgets to look at who asks.
 @Suite struct `Operations check access themselves and refuse` {
     private func perform(
         _ permission: Permission,

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Operations
 
-/// What these are to catch: a token of one app that reads, feeds or holds up what is another's.
+/// Guards against a token of one app that reads, feeds or holds up what is another's.
 @Suite struct `A token that is restricted to an app` {
     private let shop: ServiceFixture
     private let worker = Caller.of("billing", role: .worker)

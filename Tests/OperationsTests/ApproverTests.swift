@@ -5,7 +5,7 @@ import Vocabulary
 
 @testable import Operations
 
-/// What these are to catch: a way to start a job that goes round the approval before it.
+/// Guards against a way to start a job that goes round the approval before it.
 @Suite struct `What follows an approval` {
     private let shop: ServiceFixture
     private let ada = Caller(name: "ada", tenant: "acme", role: .operator)

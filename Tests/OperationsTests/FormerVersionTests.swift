@@ -7,7 +7,7 @@ import Vocabulary
 @testable import Operations
 
 /// Former versions in a store, and how many entries were read of it.
-private final class Shelf: Sendable {
+private final class VersionStore: Sendable {
     private static let job = UID("job")
 
     let entriesRead = Atomic(0)
@@ -43,14 +43,14 @@ private final class Shelf: Sendable {
 
 @Suite struct `The former versions of a job` {
     @Test func `are each read a few times, however many pages there are`() async throws {
-        let shelf = try await Shelf(Array(1...50))
+        let shelf = try await VersionStore(Array(1...50))
         #expect(try await shelf.listed(before: 51, limit: 1) == (1...50).reversed())
         let read = shelf.entriesRead.load(ordering: .relaxed)
         #expect(read <= 3 * 50)
     }
 
     @Test func `are read no further than a page's bytes`() async throws {
-        let shelf = try await Shelf(Array(1...4), bytes: PageLimits.bytes / 2)
+        let shelf = try await VersionStore(Array(1...4), bytes: PageLimits.bytes / 2)
         #expect(try await shelf.listed(before: 5, limit: 1_000) == [4, 3, 2, 1])
         let read = shelf.entriesRead.load(ordering: .relaxed)
         #expect(read == 3 * 3)
@@ -59,7 +59,7 @@ private final class Shelf: Sendable {
     @Test(arguments: [1, 2, 1_000])
     func `are found across gaps of any length`(limit: Int) async throws {
         let numbers: [Int64] = [3, 4, 9, 1 << 40, (1 << 40) + 1]
-        let shelf = try await Shelf(numbers)
+        let shelf = try await VersionStore(numbers)
         #expect(try await shelf.listed(before: .max, limit: limit) == numbers.reversed())
         #expect(try await shelf.listed(before: 3, limit: limit) == [])
     }

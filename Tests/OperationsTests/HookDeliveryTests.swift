@@ -18,9 +18,9 @@ import Vocabulary
     }
 
     @Test func `that is unauthenticated causes at most ten store reads a second`() throws {
-        let desk = try ServiceFixture().operations.timerBatcher
+        let batcher = try ServiceFixture().operations.timerBatcher
         let admitted = (0..<1_000).filter {
-            desk.allowsRefresh(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
+            batcher.allowsRefresh(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
         }
         #expect(admitted == Array(stride(from: 0, to: 1_000, by: 100)))
     }

@@ -4,7 +4,7 @@ import Vocabulary
 
 @testable import Operations
 
-/// What these are to catch: a `uuid` that readers know, because it is the job's uid.
+/// Guards against a `uuid` that readers know, because it is the job's uid.
 @Suite struct `A ping job's own uid` {
     @Test func `is refused as its uuid`() async throws {
         let shop = try ServiceFixture()

@@ -21,7 +21,7 @@ final class ServiceFixture: Sendable {
     let replica: Replica
     let operations: Operations
     let fleet = ListeningFleet()
-    let clock = StandingClock()
+    let clock = StoppedClock()
     private let folder: ListFolder
 
     /// `storeFollowsClock`: Whether the store's time moves with ``clock``.
@@ -147,8 +147,8 @@ extension Caller {
     static let stranger = Caller(name: "eve", tenant: "other", role: .admin)
 }
 
-/// A clock that stands, and lets others do something while an edit asks for its moment.
-final class StandingClock: EditTime {
+/// A stopped clock that lets a test act while an edit reads the time.
+final class StoppedClock: EditTime {
     private let interruption = Mutex<(@Sendable () async -> Void)?>(nil)
 
     private let time = Mutex(ServiceFixture.start)

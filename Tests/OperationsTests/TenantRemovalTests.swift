@@ -11,7 +11,7 @@ import Vocabulary
 /// Gives one tenant things of every kind, by the operations that people use.
 ///
 /// Its switches have no default: whoever adds a kind has to say here how a tenant gets one.
-private struct Furnisher {
+private struct TenantPopulator {
     let shop: ServiceFixture
     let tenant: String
     var uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
@@ -188,12 +188,12 @@ extension ServiceFixture {
 
 @Suite struct `The removal of a tenant` {
     private let shop: ServiceFixture
-    private let acme: Furnisher
+    private let acme: TenantPopulator
     private var operations: Operations { shop.operations }
 
     init() throws {
         shop = try ServiceFixture()
-        acme = Furnisher(shop: shop, tenant: "acme")
+        acme = TenantPopulator(shop: shop, tenant: "acme")
     }
 
     @Test func `removes all its objects and ledger entries, and none of similarly named tenants`()
@@ -201,7 +201,7 @@ extension ServiceFixture {
     {
         for (digit, name) in ["acm", "acme/eu", "acme2"].enumerated() {
             let uuid = "\(digit)" + acme.uuid.dropFirst()
-            try await Furnisher(shop: shop, tenant: name, uuid: uuid).addEverything()
+            try await TenantPopulator(shop: shop, tenant: name, uuid: uuid).addEverything()
         }
         let entries = try await shop.entries()
         let objects = try await shop.objects()
@@ -248,7 +248,7 @@ extension ServiceFixture {
     }
 
     @Test func `leaves the standard tenant its channels, since that one stays`() async throws {
-        let standard = Furnisher(shop: shop, tenant: "default")
+        let standard = TenantPopulator(shop: shop, tenant: "default")
         try await standard.add(ObjectKind.policy)
         try await operations.tenants.update(["quotas": ["jobs": 9]], as: standard.admin)
         let objects = try await shop.objects()

@@ -10,17 +10,18 @@ import Vocabulary
 @Suite struct LogRepairTests {
     private let run = RunID("R")
 
-    private func holdings(_ word: Substring) -> Holdings {
+    private func holdings(_ word: Substring) -> ProcessResources {
         switch word {
-        case "all": Holdings(lengths: [run: LogLength(end: 9, isComplete: true)])
-        case "open": Holdings(lengths: [run: LogLength(end: 9, isComplete: false)])
-        case "cut": Holdings(lengths: [run: LogLength(end: 4, isComplete: true)])
-        case "full": Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 50)))
+        case "all": ProcessResources(lengths: [run: LogLength(end: 9, isComplete: true)])
+        case "open": ProcessResources(lengths: [run: LogLength(end: 9, isComplete: false)])
+        case "cut": ProcessResources(lengths: [run: LogLength(end: 4, isComplete: true)])
+        case "full":
+            ProcessResources(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 50)))
         case "full-of-older":
-            Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 49)))
+            ProcessResources(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 49)))
         case "full-of-others":
-            Holdings(cutoff: LogCutoff(tenant: "b", time: Instant(unixSeconds: 50)))
-        default: Holdings()
+            ProcessResources(cutoff: LogCutoff(tenant: "b", time: Instant(unixSeconds: 50)))
+        default: ProcessResources()
         }
     }
 
@@ -41,7 +42,9 @@ import Vocabulary
         let answers = words.split(separator: " ").enumerated().map {
             (node: NodeName("\($0.offset)"), holdings: holdings($0.element))
         }
-        for answer in answers { #expect(Holdings(answer.holdings.value) == answer.holdings) }
+        for answer in answers {
+            #expect(ProcessResources(answer.holdings.value) == answer.holdings)
+        }
         for waits in [false, true] {
             let decision = HolderSurvey(wanted: wanted, answers: answers, awaitsCandidate: waits)
                 .decide(

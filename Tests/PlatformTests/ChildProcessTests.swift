@@ -234,7 +234,7 @@ final class ChildProcessTests: Sendable {
         await #expect(processExitsWith: .success) {
             let fixture = ChildProcessTests()
             _ = try await fixture.run("true")
-            let before = try Holdings.descriptors().count
+            let before = try ProcessResources.descriptors().count
             for _ in 0..<20 {
                 try await withThrowingTaskGroup { group in
                     for _ in 0..<10 {
@@ -250,8 +250,8 @@ final class ChildProcessTests: Sendable {
             early.release()
             try await requireEventually { ProcessTable.entry(of: early.processID) == nil }
             // A few may be the testing library's own; a leak would be hundreds.
-            try await requireEventually { try Holdings.descriptors().count < before + 10 }
-            try await requireEventually { Holdings.children().isEmpty }
+            try await requireEventually { try ProcessResources.descriptors().count < before + 10 }
+            try await requireEventually { ProcessResources.children().isEmpty }
         }
     }
 

@@ -177,7 +177,7 @@ final class SpawnTests: Sendable {
         // In a process of its own: other tests open descriptors at the same time.
         await #expect(processExitsWith: .success) {
             let fixture = SpawnTests()
-            let before = try Holdings.descriptorsOutsideLoops()
+            let before = try ProcessResources.descriptorsOutsideLoops()
             for _ in 0..<100 {
                 #expect(fixture.refusal(ChildCommand(program: "/no/such")) != nil)
                 let lost = ChildCommand(program: "/bin/true", directory: "/no/such")
@@ -185,9 +185,9 @@ final class SpawnTests: Sendable {
             }
             // Another thread may have a file open for a moment.
             try await requireEventually {
-                try Holdings.descriptorsOutsideLoops().count <= before.count
+                try ProcessResources.descriptorsOutsideLoops().count <= before.count
             }
-            try #require(Holdings.children().isEmpty, "a zombie is left")
+            try #require(ProcessResources.children().isEmpty, "a zombie is left")
         }
     }
 

@@ -299,7 +299,7 @@ struct RunManagerTests {
         await #expect(processExitsWith: .success) {
             let fixture = try RunFixture()
             _ = try await fixture.run(.shell("true"))
-            let before = try Holdings.descriptors().count
+            let before = try ProcessResources.descriptors().count
             let orders = (0..<200).map { RunOrder.shell("echo \($0); exit \($0 % 3)") }
             for order in orders { await fixture.manager.start(order) }
             for (number, order) in orders.enumerated() {
@@ -309,9 +309,9 @@ struct RunManagerTests {
             }
             try #require(fixture.reports.count == 201)
             // A few may be the testing library's own; a leak would be hundreds.
-            try #require(try Holdings.descriptors().count < before + 10)
+            try #require(try ProcessResources.descriptors().count < before + 10)
             try await requireEventually { fixture.journal.isEmpty }
-            try await requireEventually { Holdings.children().isEmpty }
+            try await requireEventually { ProcessResources.children().isEmpty }
         }
     }
 

@@ -21,9 +21,9 @@ GUARANTEES = {
         *swift("Runner"),
     ),
     "No silent loss": ("test_dropped_work.py", "test_troubles.py::test_dead_node", *swift("Verdict")),
-    "Edits take effect at once": swift("Life"),
-    "Kill means gone": swift("KillProof", "Life"),
-    "No open door": swift("Host", "Key", "EndingRights"),
+    "Edits take effect at once": swift("JobLifecycle"),
+    "Kill means gone": swift("KillProof", "JobLifecycle"),
+    "No open door": swift("Host", "Key", "RevokedRights"),
 }
 
 # These test the simulator and the libraries' conformance suite with planted mistakes. The last two also run that suite on their library.

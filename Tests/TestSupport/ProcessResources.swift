@@ -4,7 +4,7 @@ internal import Foundation
 internal import Platform
 
 /// The descriptors and children of this process, for tests that have a process of their own.
-package enum Holdings {
+package enum ProcessResources {
     /// What the runtime's own event loops consist of; its threads open them whenever they start.
     private static let loopParts = ["eventpoll", "eventfd", "timerfd"].map { "anon_inode:[\($0)]" }
 

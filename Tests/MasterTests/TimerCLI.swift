@@ -6,22 +6,19 @@ import Platform
 import Testing
 import Vocabulary
 
-/// A desk before the job `order`, whose timers the test runs itself.
-struct TimerDesk {
+/// A command line and the job `order`, whose timers the test runs itself.
+struct TimerCLI {
     static let path = "/v1/jobs/order/timers"
 
-    let desk: Desk
+    let cli: TestCLI
     let runs: TestRuns
-    var cluster: MasterCluster { desk.cluster }
+    var cluster: MasterCluster { cli.cluster }
 
     static func with(_ work: (Self) async throws -> Void) async throws {
-        try await Desk.with { desk in
-            try await desk.cluster.put("order", ["shell": "true", "timers": [:]])
+        try await TestCLI.with { cli in
+            try await cli.cluster.put("order", ["shell": "true", "timers": [:]])
             try await work(
-                Self(
-                    desk: desk,
-                    runs: try await TestRuns(desk.cluster, boot: BootIdentity.current)
-                )
+                Self(cli: cli, runs: try await TestRuns(cli.cluster, boot: BootIdentity.current))
             )
         }
     }

@@ -21,9 +21,9 @@ import Vocabulary
     }
 
     /// The name of the first one in its list.
-    private func first(_ noun: String, _ desk: Desk) async throws -> String {
-        let title = await desk.done("\(noun) list -n 1 -o name").output.trimmed
-        try #require(title.hasPrefix(noun + "/"), "the desk has no \(noun)")
+    private func first(_ noun: String, _ cli: TestCLI) async throws -> String {
+        let title = await cli.done("\(noun) list -n 1 -o name").output.trimmed
+        try #require(title.hasPrefix(noun + "/"), "the cluster has no \(noun)")
         return String(title.dropFirst(noun.count + 1))
     }
 
@@ -31,14 +31,14 @@ import Vocabulary
     private func line(
         _ command: Command,
         about name: String? = nil,
-        _ desk: Desk
+        _ cli: TestCLI
     ) async throws -> String {
         var words = command.path
         for argument in command.arguments {
             if let name, argument == command.arguments.first {
                 words.append(name)
             } else if let noun = Noun(argument.source) {
-                words.append(noun.word == "run" ? "hello" : try await first(noun.word, desk))
+                words.append(noun.word == "run" ? "hello" : try await first(noun.word, cli))
             } else if argument.name == "STATE" {
                 words.append("skipped")
             } else if ["KEY", "TEXT"].contains(argument.name) {
@@ -54,26 +54,26 @@ import Vocabulary
 
     @Test func `lists, shows, completes and filters alike`() async throws {
         #expect(nouns.count >= ManifestKind.allCases.count + 10)
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             for noun in nouns {
-                let name = try await first(noun, desk)
-                #expect(await desk.done("\(noun) list").output.contains(name), "\(noun)")
-                #expect(await desk.done("\(noun) show \(name)").output.contains(name), "\(noun)")
+                let name = try await first(noun, cli)
+                #expect(await cli.done("\(noun) list").output.contains(name), "\(noun)")
+                #expect(await cli.done("\(noun) show \(name)").output.contains(name), "\(noun)")
                 let title = "\(noun)/\(name)"
-                #expect(await desk.done("\(noun) show \(title) -o name").output == title + "\n")
-                #expect(await desk.done("\(noun) show \(name) -o json").document.object != nil)
-                let offered = await desk.done("__complete -- \(noun) show \(name.prefix(2))").output
+                #expect(await cli.done("\(noun) show \(title) -o name").output == title + "\n")
+                #expect(await cli.done("\(noun) show \(name) -o json").document.object != nil)
+                let offered = await cli.done("__complete -- \(noun) show \(name.prefix(2))").output
                 #expect(offered.contains(name), "\(noun)")
                 let filtered = "\(noun) list -o name --filter"
-                #expect(await desk.done("\(filtered) \(name)").output.contains(title), "\(noun)")
-                #expect(await !desk.done("\(filtered) -\(name)").output.contains(title), "\(noun)")
-                #expect(await desk.done("\(filtered) nothing-like-it").output == "", "\(noun)")
+                #expect(await cli.done("\(filtered) \(name)").output.contains(title), "\(noun)")
+                #expect(await !cli.done("\(filtered) -\(name)").output.contains(title), "\(noun)")
+                #expect(await cli.done("\(filtered) nothing-like-it").output == "", "\(noun)")
             }
         }
     }
 
     @Test func `exits with 2 for a wrong word`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             for noun in nouns {
                 var lines = [
                     "lst", "list --bogus", "list --filter bogus:x", "list --filter state:bogus",
@@ -83,21 +83,21 @@ import Vocabulary
                     lines.append("list --\(option.name) bogus")
                 }
                 for line in lines {
-                    let outcome = await desk.rota("\(noun) \(line)")
+                    let outcome = await cli.rota("\(noun) \(line)")
                     #expect(outcome.code == .usage && outcome.output == "", "\(noun) \(line)")
                 }
             }
-            let answer = try await desk.cluster.ask("GET", "/v1/messages?state=bogus")
+            let answer = try await cli.cluster.ask("GET", "/v1/messages?state=bogus")
             #expect(answer.status == 400)
         }
     }
 
     @Test func `exits with 3 for a wrong name, and says which was meant`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             func expectSlip(of name: String, in line: (String) async throws -> String) async throws
             {
                 let line = try await line(name + "x")
-                let outcome = await desk.rota(line)
+                let outcome = await cli.rota(line)
                 #expect(outcome.code == .notFound && outcome.output == "", "\(line)")
                 #expect(
                     outcome.errors.contains("Did you mean \(name)?"),
@@ -105,17 +105,17 @@ import Vocabulary
                 )
             }
             for noun in nouns {
-                let name = try await first(noun, desk)
+                let name = try await first(noun, cli)
                 // Where there is no `add`, `set` makes what is not there.
                 let verbs: [CommonVerb] =
                     [.show, .edit, .remove] + (command(noun, .add) == nil ? [] : [.set])
                 for command in verbs.compactMap({ command(noun, $0) }) {
-                    try await expectSlip(of: name) { try await line(command, about: $0, desk) }
+                    try await expectSlip(of: name) { try await line(command, about: $0, cli) }
                 }
             }
             // Also before anybody has confirmed; a node that gossip has forgotten can be removed.
             for noun in nouns where command(noun, .remove) != nil && noun != "node" {
-                try await expectSlip(of: try await first(noun, desk)) { "\(noun) rm \($0)" }
+                try await expectSlip(of: try await first(noun, cli)) { "\(noun) rm \($0)" }
             }
             for start in [
                 "run list --job", "message list --job", "silence add", "run show", "incident ack",
@@ -127,32 +127,29 @@ import Vocabulary
     }
 
     @Test func `deletes none of several if one of them is in use`() async throws {
-        try await Desk.with { desk in
-            for pool in ["free", "used"] { await desk.done("pool add \(pool) limit=1") }
-            try await desk.cluster.make("etl", ["shell": "true", "pool": "used"])
-            #expect(await desk.rota("pool rm free used --yes").code == .conflict)
-            #expect(await desk.done("pool list -o name").output == "pool/free\npool/used\n")
+        try await TestCLI.with { cli in
+            for pool in ["free", "used"] { await cli.done("pool add \(pool) limit=1") }
+            try await cli.cluster.make("etl", ["shell": "true", "pool": "used"])
+            #expect(await cli.rota("pool rm free used --yes").code == .conflict)
+            #expect(await cli.done("pool list -o name").output == "pool/free\npool/used\n")
 
-            try await desk.cluster.make("alone")
-            try await desk.cluster.make("load", ["shell": "true", "after": "etl"])
-            #expect(await desk.rota("job rm alone etl --yes").errors.contains("load"))
-            #expect(await desk.done("job list -o name").output.contains("job/alone"))
+            try await cli.cluster.make("alone")
+            try await cli.cluster.make("load", ["shell": "true", "after": "etl"])
+            #expect(await cli.rota("job rm alone etl --yes").errors.contains("load"))
+            #expect(await cli.done("job list -o name").output.contains("job/alone"))
         }
     }
 
     @Test func `shows times as the reader has asked`() async throws {
-        try await Desk.furnished { desk in
-            desk.state.withLock { $0.isTerminal = true }
+        try await TestCLI.populated { cli in
+            cli.state.withLock { $0.isTerminal = true }
             var timed: Set<String> = []
             for noun in nouns {
-                let list = await desk.done("\(noun) list").output
-                #expect(
-                    !list.contains(/\d{4}-\d\d-\d\d/),
-                    "\(list)"
-                )
+                let list = await cli.done("\(noun) list").output
+                #expect(!list.contains(/\d{4}-\d\d-\d\d/), "\(list)")
                 if list.contains(/\d+[smhd] ago|in \d+[smhd]/) { timed.insert(noun) }
-                for verb in ["list", "show \(try await first(noun, desk))"] {
-                    let text = await desk.done("\(noun) \(verb) --iso --zone Asia/Shanghai").output
+                for verb in ["list", "show \(try await first(noun, cli))"] {
+                    let text = await cli.done("\(noun) \(verb) --iso --zone Asia/Shanghai").output
                     let all = text.matches(of: /\d{4}-\d\d-\d\d/).count
                     let asked = text.matches(of: /\d{4}-\d\d-\d\dT[\d:.]+\+08:00/).count
                     #expect(all == asked && !text.contains(" ago"), "\(text)")
@@ -163,11 +160,11 @@ import Vocabulary
     }
 
     @Test func `takes a time of day, a day and a duration wherever it takes a time`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             var count = 0
             for command in table.commands {
                 for option in command.options where option.source == TimeOption.source {
-                    var start = try await line(command, desk)
+                    var start = try await line(command, cli)
                     if command.path == ["job", "add"] { start += " once --shell true" }
                     if command.path == ["timer", "set"], option.name != "at" {
                         start += " --in 1m"
@@ -176,7 +173,7 @@ import Vocabulary
                         start += option.name == "to" ? " --plan --from 3h" : " --plan"
                     }
                     for time in ["06:00", "tomorrow", "2h", "bogus"] {
-                        let errors = await desk.rota("\(start) --\(option.name) \(time)").errors
+                        let errors = await cli.rota("\(start) --\(option.name) \(time)").errors
                         let isRefused = errors.contains("--\(option.name) is")
                         #expect(isRefused == (time == "bogus"), "\(start) \(time): \(errors)")
                         #expect(isRefused == errors.contains(TimeReader.examples))
@@ -189,13 +186,13 @@ import Vocabulary
     }
 
     @Test func `takes the name of a job wherever it takes a run`() async throws {
-        try await Desk.furnished { desk in
+        try await TestCLI.populated { cli in
             let commands = table.commands.filter { $0.arguments.contains { $0.name == "RUN" } }
             #expect(commands.count >= 9)
-            let newest = try await desk.runs(1, of: "hello", ending: nil)[0]
+            let newest = try await cli.runs(1, of: "hello", ending: nil)[0]
             for command in commands {
-                let line = try await line(command, desk)
-                let requests = await desk.rota(line + " -v").errors
+                let line = try await line(command, cli)
+                let requests = await cli.rota(line + " -v").errors
                 #expect(
                     requests.contains("/\(newest)") || requests.contains("run=\(newest)"),
                     "\(line)"

@@ -7,10 +7,7 @@ import Vocabulary
 /// Missing changes asked for by datagrams.
 @Suite struct `Requests for missing changes` {
     /// A cluster that has settled with some changes, and what the store would commit next.
-    private func cluster(
-        _ count: Int,
-        seed: UInt64
-    ) -> (cluster: Simulator, next: [ChangeBatch]) {
+    private func cluster(_ count: Int, seed: UInt64) -> (cluster: Simulator, next: [ChangeBatch]) {
         let cluster = Simulator(count, seed: seed)
         cluster.startAll()
         cluster.run(for: .seconds(5))

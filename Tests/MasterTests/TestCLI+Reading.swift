@@ -1,4 +1,4 @@
-// Short ways to the API of a desk's master.
+// Short ways to call the API of the master behind a `TestCLI`.
 
 import Testing
 import Vocabulary
@@ -6,7 +6,7 @@ import Vocabulary
 @testable import Master
 @testable import Operations
 
-extension Desk {
+extension TestCLI {
     /// The answer to a GET below `/v1/`, which has to succeed.
     func get(_ path: String, at place: SourceLocation = #_sourceLocation) async throws -> Value {
         let answer = try await cluster.ask("GET", "/v1/" + path)

@@ -2,12 +2,12 @@
 
 import TestSupport
 
-enum YardStore {
+enum TestStore {
     case sqlite, postgres, etcd
 
     static let all: [Self] = [.sqlite, .postgres, .etcd]
 
-    /// That of an empty one; `nil`: a file in the cluster's folder.
+    /// The URL of an empty store, or `nil` for a file in the cluster's folder.
     func freshURL() throws -> String? {
         switch self {
         case .sqlite: nil

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-/// What these are to catch: changes that nobody asked for, and answers to other questions.
+/// Guards against changes that nobody asked for, and answers to other questions.
 @Suite(.tags(.integration), .serialized)
 struct `The API` {
     private let any = ["If-Match": "*"]

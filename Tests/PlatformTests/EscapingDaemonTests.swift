@@ -64,9 +64,7 @@ final class StrayTests: Sendable {
                 let script = "sh -c 'sleep 0.05 & exit 0'; exit \(number)"
                 var command = ChildCommand.shell(script)
                 command.marker = ProcessMarker("01LEADER\(number)")
-                children.append(
-                    try ChildProcess.spawn(command, on: fixture.loop) { watch.add($0) }
-                )
+                children.append(try ChildProcess.spawn(command, on: fixture.loop) { watch.add($0) })
             }
             let leaders = Set(children.map(\.processID))
             try await requireEventually {
@@ -77,7 +75,7 @@ final class StrayTests: Sendable {
             for child in children { child.release() }
             try await requireEventually {
                 ChildReaper.reapStrays(in: ProcessSnapshot(), sparing: [])
-                return Holdings.children().isEmpty
+                return ProcessResources.children().isEmpty
             }
         }
     }

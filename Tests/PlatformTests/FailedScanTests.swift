@@ -5,7 +5,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite(.reapsLeftovers, .tags(.integration)) struct BlindLookTests {
+@Suite(.reapsLeftovers, .tags(.integration)) struct FailedScanTests {
     @Test func `a cgroup that exists but cannot be read counts as populated`() async throws {
         // In a process of its own, whose descriptors run out.
         await #expect(processExitsWith: .success) {

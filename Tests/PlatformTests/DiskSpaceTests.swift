@@ -2,7 +2,7 @@ import Foundation
 import Platform
 import Testing
 
-@Suite struct DiskRoomTests {
+@Suite struct DiskSpaceTests {
     @Test func `a part of every disk is kept free of output`() {
         let (mega, giga): (Int64, Int64) = (1 << 20, 1 << 30)
         #expect(DiskSpace.isLow(free: 63 * mega, of: 100 * giga))

@@ -5,11 +5,11 @@ import Vocabulary
 
 @testable import Gossip
 
-@Suite struct HearsayTests {
+@Suite struct IndirectMemberTests {
     private let name = NodeName("n1")
     private var roster = Roster(tuning: GossipTuning())
 
-    private var isHearsay: Bool? { roster[name]?.member.isKnownIndirectly }
+    private var isKnownIndirectly: Bool? { roster[name]?.member.isKnownIndirectly }
 
     private mutating func sendEvent(life: UInt64, incarnation: UInt32) {
         let standing = MemberVersion(bootEpoch: life, incarnation: incarnation, state: .alive)
@@ -22,10 +22,10 @@ import Vocabulary
         for life: UInt64 in 1...2 {
             sendEvent(life: life, incarnation: 0)
             sendEvent(life: life, incarnation: 1)
-            #expect(isHearsay == true)
+            #expect(isKnownIndirectly == true)
             roster.recordStatus(Sender(name: name, bootEpoch: life, position: .start))
             sendEvent(life: life, incarnation: 2)
-            #expect(isHearsay == false)
+            #expect(isKnownIndirectly == false)
         }
     }
 }

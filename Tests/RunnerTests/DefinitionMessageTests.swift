@@ -2,7 +2,7 @@ import Testing
 
 @testable import Runner
 
-@Suite struct DefinitionWordTests {
+@Suite struct DefinitionMessageTests {
     @Test func `a statement that a database may auto-commit is recognised by its first word`() {
         for (text, word) in [
             ("ALTER TABLE a ADD b INT", "ALTER"), ("UPDATE a SET b=1;\n drop table c", "DROP"),

@@ -10,8 +10,8 @@ import Vocabulary
 
 @testable import Master
 
-/// An admin's terminal, at which `rota` talks to a real master.
-final class Desk: Sendable {
+/// An admin's `rota` command line, which talks to a real master.
+final class TestCLI: Sendable {
     /// What one command has come to.
     struct Outcome {
         var code = ExitCode.done
@@ -48,11 +48,13 @@ final class Desk: Sendable {
         ]
     }
 
-    /// Does `work` at a desk before a new master.
-    static func with(_ store: YardStore = .sqlite, _ work: (Desk) async throws -> Void) async throws
-    {
+    /// Runs `work` with a command line that talks to a new master.
+    static func with(
+        _ store: TestStore = .sqlite,
+        _ work: (TestCLI) async throws -> Void
+    ) async throws {
         let cluster = try await MasterCluster(storeURL: store.freshURL())
-        await #expect(throws: Never.self) { try await work(try await Desk(at: cluster)) }
+        await #expect(throws: Never.self) { try await work(try await TestCLI(at: cluster)) }
         try await cluster.end()
     }
 
@@ -84,7 +86,7 @@ final class Desk: Sendable {
     }
 }
 
-extension Desk: CommandTerminal {
+extension TestCLI: CommandTerminal {
     var width: Int? { 200 }
 
     func isTerminal(_ stream: Terminal.Stream) -> Bool {
@@ -114,7 +116,7 @@ extension Desk: CommandTerminal {
     }
 }
 
-extension Desk: APITransport {
+extension TestCLI: APITransport {
     func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         if call.method != "GET" { await state.withLock { $0.interruption.take() }?() }
         return try await http.send(call)

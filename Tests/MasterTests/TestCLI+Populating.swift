@@ -16,15 +16,15 @@ import Vocabulary
 
 @testable import Master
 
-extension Desk {
+extension TestCLI {
     /// Does `work` where there is something of every noun, and the job `hello` has failed once.
-    static func furnished(_ work: (Desk) async throws -> Void) async throws {
-        try await with { desk in
-            let node = try await desk.cluster.open("north")
+    static func populated(_ work: (TestCLI) async throws -> Void) async throws {
+        try await with { cli in
+            let node = try await cli.cluster.open("north")
             await node.join()
             await #expect(throws: Never.self) {
-                try await desk.furnish()
-                try await work(desk)
+                try await cli.populate()
+                try await work(cli)
             }
             await node.gossip.leave()
         }
@@ -49,7 +49,7 @@ extension Desk {
         return incident.id
     }
 
-    private func furnish() async throws {
+    private func populate() async throws {
         // Each is made as its help says that one is made.
         for kind in ManifestKind.allCases {
             let making = ["add", "set"].compactMap {
