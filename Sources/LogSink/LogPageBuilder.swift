@@ -1,5 +1,3 @@
-internal import Vocabulary
-
 /// Builds one page of a log from chunks, added in order until the page is full.
 package struct LogPageBuilder {
     /// The first offset that may be on the page.

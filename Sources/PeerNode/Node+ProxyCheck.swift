@@ -2,7 +2,6 @@
 
 internal import API
 internal import HTTPClient
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations

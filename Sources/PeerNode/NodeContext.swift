@@ -3,7 +3,6 @@
 internal import Compat
 internal import Notifier
 internal import CronEval
-internal import Gossip
 internal import HTTPService
 internal import JobList
 internal import LockLease

@@ -1,7 +1,6 @@
 internal import ClusterAccess
 internal import Membership
 internal import Platform
-internal import Vocabulary
 
 /// Saves the context (URL, admin token and CA certificate) for `rota` on a new master's host.
 enum AdminContext {

@@ -2,7 +2,6 @@
 
 package import LockLease
 internal import Platform
-internal import Vocabulary
 
 extension AuditSource {
     /// The audit source for the user who ran `rota-master words` on this host.

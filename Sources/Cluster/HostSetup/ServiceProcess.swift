@@ -1,4 +1,3 @@
-internal import Documents
 internal import Membership
 internal import Platform
 internal import Vocabulary

@@ -1,5 +1,4 @@
 package import LockLease
-internal import Membership
 package import Platform
 internal import Sealing
 internal import StoreOpening

@@ -1,7 +1,6 @@
 // Replaces the local copy of the job list with a snapshot, built in a new file and swapped in.
 
 internal import Platform
-internal import SQLite
 internal import Synchronization
 package import Vocabulary
 

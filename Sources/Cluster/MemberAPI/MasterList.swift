@@ -3,7 +3,6 @@
 package import Gossip
 package import JobList
 internal import Membership
-internal import Vocabulary
 
 extension Replica {
     /// The `host:port` of at most eight masters among `members`, those that run first.

@@ -4,7 +4,6 @@
 
 internal import Gossip
 internal import Documents
-internal import HTTPService
 package import Membership
 package import Vocabulary
 

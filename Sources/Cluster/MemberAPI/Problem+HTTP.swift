@@ -3,8 +3,6 @@
 internal import API
 internal import Documents
 package import HTTPService
-internal import LockLease
-internal import Manifests
 package import Vocabulary
 
 extension Problem {

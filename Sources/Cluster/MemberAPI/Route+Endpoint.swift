@@ -3,7 +3,6 @@
 package import API
 internal import Fields
 package import HTTPService
-internal import Operations
 internal import Vocabulary
 
 /// A request decoded into its endpoint's types.

@@ -1,7 +1,6 @@
 // The health, readiness, metrics and OpenAPI routes of every member.
 
 package import API
-internal import HTTPService
 internal import Vocabulary
 
 extension Route {

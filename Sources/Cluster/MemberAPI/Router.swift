@@ -1,7 +1,6 @@
 internal import API
 package import HTTPClient
 internal import LockLease
-internal import Manifests
 package import HTTPService
 package import Operations
 internal import Vocabulary

@@ -1,5 +1,3 @@
-internal import Vocabulary
-
 /// The order and report of an ended run, kept until the store has recorded its outcome.
 ///
 /// It is a class, since a dictionary would copy a large struct on each read.

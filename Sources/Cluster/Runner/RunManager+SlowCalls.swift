@@ -2,7 +2,6 @@
 //
 // The node cannot measure this itself, because a stalled runner would look like a slow server.
 
-internal import Platform
 internal import Vocabulary
 
 extension RunManager {

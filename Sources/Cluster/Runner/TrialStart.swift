@@ -1,5 +1,4 @@
 internal import Platform
-internal import Vocabulary
 
 /// Finds out whether this host can start tasks at all, whatever their jobs say; it may block.
 struct TrialStart: Sendable {

@@ -2,7 +2,6 @@
 
 internal import HTTPClient
 internal import Vocabulary
-internal import Platform
 internal import SignIn
 internal import CommandTable
 internal import MemberAPI

@@ -1,5 +1,4 @@
 package import API
-internal import Documents
 internal import Fields
 package import LockLease
 internal import Sealing

@@ -1,5 +1,4 @@
 internal import LockLease
-internal import Vocabulary
 
 /// A group of related operations, such as those on jobs, that use the store through an ``Editor``.
 package protocol OperationService: Sendable {

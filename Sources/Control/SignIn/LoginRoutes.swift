@@ -1,7 +1,6 @@
 internal import API
 internal import Fields
 internal import HTTPService
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations

@@ -2,7 +2,6 @@
 
 internal import HTTPService
 internal import Operations
-internal import Vocabulary
 
 extension Page {
     /// The field that only the form of ``approval(of:_:as:)`` has.

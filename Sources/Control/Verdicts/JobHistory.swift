@@ -2,7 +2,6 @@
 
 package import API
 internal import Fields
-internal import Manifests
 internal import Operations
 package import Vocabulary
 

@@ -1,5 +1,4 @@
 internal import API
-internal import Fields
 internal import LockLease
 internal import Vocabulary
 

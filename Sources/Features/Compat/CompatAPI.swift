@@ -1,7 +1,6 @@
 // The entry point for the endpoints that implement other schedulers' protocols.
 
 package import HTTPService
-internal import LockLease
 package import MemberAPI
 package import Membership
 package import Operations

@@ -1,8 +1,5 @@
-internal import CronEval
 internal import Gossip
-internal import JobList
 internal import LockLease
-internal import Manifests
 internal import Operations
 internal import Platform
 internal import Verdicts

@@ -1,9 +1,6 @@
 // The notifier, which tracks incidents and sends messages on one node at a time.
 
-internal import CronEval
-internal import JobList
 internal import LockLease
-internal import Manifests
 internal import Messages
 internal import Operations
 internal import Platform

@@ -1,4 +1,3 @@
-internal import CronEval
 internal import Gossip
 internal import JobList
 internal import LockLease

@@ -1,6 +1,5 @@
 // Pages through jobs and open runs for health scans, the periodic checks for stuck or late work.
 
-internal import CronEval
 internal import Gossip
 internal import JobList
 internal import LockLease

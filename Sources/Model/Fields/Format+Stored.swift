@@ -1,7 +1,5 @@
 // The formats of Rota's internal data, which have no bounds and are decoded leniently.
 
-internal import Vocabulary
-
 extension Format<String> {
     package static var anyText: Self { .text(bytes: .max) }
 }

@@ -1,4 +1,3 @@
-internal import Fields
 package import Vocabulary
 
 /// Checks before a commit that every member will be able to parse the body that an edit stores.

@@ -1,9 +1,7 @@
 internal import Notifier
 internal import Gossip
 internal import JobList
-internal import LockLease
 internal import MemberAPI
-internal import Platform
 internal import Scheduler
 internal import Synchronization
 internal import Vocabulary

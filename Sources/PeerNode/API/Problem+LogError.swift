@@ -1,6 +1,5 @@
 // Conversion of log errors to API problems.
 
-internal import HTTPService
 internal import LogSink
 internal import MemberAPI
 internal import Vocabulary

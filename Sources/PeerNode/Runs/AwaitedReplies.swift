@@ -1,5 +1,4 @@
 internal import Messages
-internal import Runner
 internal import Vocabulary
 
 /// The requests to a runner that have no response yet, by their numbers.

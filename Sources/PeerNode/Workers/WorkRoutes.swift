@@ -6,7 +6,6 @@ internal import HTTPClient
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI
-internal import Membership
 internal import Operations
 internal import Platform
 internal import Runner

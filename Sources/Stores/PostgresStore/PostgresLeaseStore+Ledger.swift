@@ -2,7 +2,6 @@
 
 package import LockLease
 internal import Postgres
-internal import Vocabulary
 
 extension PostgresLeaseStore {
     static let ledgerQuery = "SELECT key, value FROM ledger WHERE key=ANY($1)"

@@ -1,8 +1,6 @@
 // Restores a backup's runs and skipped scheduled times into PostgreSQL.
 
 package import LockLease
-internal import Postgres
-internal import Vocabulary
 
 extension PostgresLeaseStore {
     package func restore(past: [RunEvent]) throws(StoreError) {

@@ -2,7 +2,6 @@
 
 internal import Dispatch
 internal import Synchronization
-internal import Vocabulary
 
 /// Gives each call an idle thread or a new one, so that no call waits for another.
 ///

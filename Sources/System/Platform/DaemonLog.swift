@@ -1,5 +1,3 @@
-internal import Vocabulary
-
 /// Writes the daemon's own log to standard error in logfmt; the output of runs never goes here.
 ///
 /// Event names are stable words such as `run.started`; fields are `key=value`. Logging never

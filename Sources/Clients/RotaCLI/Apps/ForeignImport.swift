@@ -2,7 +2,6 @@ internal import API
 internal import Manifests
 internal import Platform
 internal import CommandTable
-internal import CronEval
 internal import Imports
 internal import Vocabulary
 

@@ -3,7 +3,6 @@
 internal import API
 internal import CommandTable
 internal import Manifests
-internal import Vocabulary
 
 extension CalendarSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {

@@ -1,7 +1,6 @@
 // Prints the open problems that need attention.
 
 internal import API
-internal import CommandTable
 internal import Messages
 internal import Vocabulary
 

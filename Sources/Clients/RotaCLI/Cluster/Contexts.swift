@@ -1,6 +1,5 @@
 internal import ClusterAccess
 internal import CommandTable
-internal import Platform
 internal import Vocabulary
 
 /// The `context` commands, which manage the user's saved clusters in the local context file.

@@ -1,6 +1,5 @@
 internal import API
 internal import CommandTable
-internal import Vocabulary
 
 /// The commands `cluster hold` and `cluster release`.
 struct HoldCommands: CommandHandler {

@@ -2,7 +2,6 @@
 
 internal import API
 internal import CommandTable
-internal import Vocabulary
 
 /// The commands under `cluster join-token`.
 struct JoinTokenCommands: CommandHandler {

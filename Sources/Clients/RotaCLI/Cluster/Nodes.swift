@@ -1,7 +1,6 @@
 // Commands that list, show, drain and remove nodes.
 
 internal import API
-internal import CommandTable
 internal import Vocabulary
 
 /// Commands about nodes.

@@ -1,7 +1,5 @@
 internal import API
 internal import ClusterAccess
-internal import CommandTable
-internal import Messages
 internal import Vocabulary
 
 /// The command `status`, which prints an overview of the cluster's health.

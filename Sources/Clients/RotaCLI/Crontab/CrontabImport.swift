@@ -1,6 +1,5 @@
 internal import API
 internal import CommandTable
-internal import CronEval
 internal import Crontab
 internal import Imports
 internal import Manifests

@@ -1,4 +1,3 @@
-internal import ClusterAccess
 internal import CommandTable
 internal import HTTPService
 internal import Platform

@@ -1,5 +1,4 @@
 internal import CommandTable
-internal import Fields
 internal import Manifests
 internal import Vocabulary
 

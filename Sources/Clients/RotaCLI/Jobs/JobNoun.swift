@@ -1,8 +1,6 @@
 // The job commands that extend or replace the generic object commands.
 
-internal import API
 internal import CommandTable
-internal import Manifests
 internal import Vocabulary
 
 extension JobSpec: CommandCustomizingSpec {

@@ -1,6 +1,5 @@
 internal import API
 internal import CommandTable
-internal import Vocabulary
 
 /// The commands `job history` and `job rollback`.
 struct JobVersions: CommandHandler {

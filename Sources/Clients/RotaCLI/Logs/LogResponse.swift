@@ -2,7 +2,6 @@
 
 internal import API
 internal import Platform
-internal import Vocabulary
 
 /// A log page with one JSON object per line; a `segment` object is followed by raw output bytes.
 struct LogResponse: Sendable {

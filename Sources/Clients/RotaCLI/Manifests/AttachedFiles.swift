@@ -1,5 +1,4 @@
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 /// Reads the scripts and files that one manifest attaches to its job by `{file: PATH}`.

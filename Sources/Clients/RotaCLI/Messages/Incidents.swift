@@ -2,7 +2,6 @@
 
 internal import API
 internal import ClusterAccess
-internal import CommandTable
 internal import Messages
 internal import Vocabulary
 

@@ -4,7 +4,6 @@ internal import API
 internal import ClusterAccess
 internal import Manifests
 internal import Vocabulary
-internal import Platform
 
 /// An object's editable draft and its base spec, stored in two adjacent files.
 ///

@@ -3,7 +3,6 @@
 internal import API
 internal import CommandTable
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 extension ObjectNoun {

@@ -5,7 +5,6 @@
 internal import API
 internal import ClusterAccess
 internal import Manifests
-internal import Platform
 internal import Vocabulary
 
 extension Session {

@@ -1,5 +1,4 @@
 internal import API
-internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 

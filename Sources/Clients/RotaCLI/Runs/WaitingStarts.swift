@@ -1,5 +1,4 @@
 internal import API
-internal import CommandTable
 internal import Vocabulary
 
 /// Implements `rota run list --state waiting`; the API calls a pending start a trigger.

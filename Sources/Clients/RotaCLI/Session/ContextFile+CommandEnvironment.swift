@@ -1,7 +1,6 @@
 // Reads and writes the file of contexts, the user's saved cluster connections.
 
 package import ClusterAccess
-internal import Platform
 internal import Vocabulary
 
 extension ClusterContext {

@@ -1,6 +1,5 @@
 // The deadline for commands that wait.
 
-internal import CommandTable
 internal import Vocabulary
 
 /// How long a command may wait.

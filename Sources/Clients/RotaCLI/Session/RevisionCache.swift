@@ -1,5 +1,4 @@
 internal import ClusterAccess
-internal import Platform
 internal import Vocabulary
 
 /// Caches the revision of this user's last change for a minute, per cluster and tenant.

@@ -2,8 +2,6 @@
 
 internal import API
 internal import CommandTable
-internal import Fields
-internal import Manifests
 internal import Vocabulary
 
 /// Lists the recent requests to a job's webhook.

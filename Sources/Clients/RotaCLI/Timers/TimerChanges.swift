@@ -1,7 +1,5 @@
 import API
 internal import CommandTable
-internal import Documents
-internal import Manifests
 internal import Vocabulary
 
 /// Cancels, retries, starts or reruns the timers that are named, or all that pass the filters.

@@ -2,7 +2,6 @@
 //
 // `patch` holds the edited fields, and `spec` is the job's definition before the edit.
 
-internal import CommandTable
 internal import Fields
 internal import Manifests
 internal import Vocabulary

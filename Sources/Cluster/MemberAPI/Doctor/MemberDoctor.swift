@@ -5,7 +5,6 @@ internal import Documents
 internal import Fields
 internal import Gossip
 package import HTTPClient
-internal import HTTPService
 package import Membership
 internal import LockLease
 internal import Operations

@@ -3,7 +3,6 @@ package import Gossip
 internal import HTTPService
 package import JobList
 package import LockLease
-internal import Manifests
 internal import Operations
 internal import Synchronization
 internal import Vocabulary

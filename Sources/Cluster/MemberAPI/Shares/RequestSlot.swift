@@ -1,5 +1,4 @@
 internal import Synchronization
-internal import Vocabulary
 
 /// Counts a request to a compatibility endpoint, which authenticates its caller itself.
 ///

@@ -1,7 +1,6 @@
 // The part of a task's start whose duration somebody else decides: files, users and programs.
 
 internal import HTTPClient
-internal import LockLease
 internal import LogSink
 internal import Platform
 internal import Vocabulary

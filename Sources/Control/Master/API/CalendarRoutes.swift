@@ -1,7 +1,5 @@
 internal import API
 internal import JobList
-internal import HTTPService
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

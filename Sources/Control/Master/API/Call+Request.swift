@@ -3,7 +3,6 @@
 internal import HTTPService
 internal import JobList
 internal import MemberAPI
-internal import Operations
 internal import Vocabulary
 
 extension Call {

@@ -4,7 +4,6 @@ internal import API
 internal import Gossip
 internal import HTTPService
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Platform

@@ -1,5 +1,4 @@
 internal import API
-internal import JobList
 internal import Crontab
 internal import Documents
 internal import Manifests

@@ -1,7 +1,5 @@
 internal import JobIndex
-internal import LockLease
 internal import MemberAPI
-internal import Operations
 internal import Vocabulary
 
 /// Metrics of when scheduled jobs last succeeded and are next due, and how their last runs ended.

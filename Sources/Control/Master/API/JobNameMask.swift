@@ -5,7 +5,6 @@ internal import HTTPService
 internal import JobIndex
 internal import MemberAPI
 internal import Messages
-internal import Operations
 internal import Vocabulary
 
 /// Replaces the names of the jobs that a caller does not see.

@@ -3,7 +3,6 @@
 internal import API
 internal import Gossip
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations

@@ -9,7 +9,6 @@ internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Synchronization
-internal import Verdicts
 internal import Vocabulary
 
 /// Puts the routes of all resources together.

@@ -3,9 +3,7 @@ internal import HTTPService
 internal import JobIndex
 internal import JobList
 internal import Gossip
-internal import LockLease
 internal import MemberAPI
-internal import Operations
 internal import Vocabulary
 
 /// The master's Prometheus metrics in the text format 0.0.4.

@@ -1,6 +1,5 @@
 internal import Membership
 internal import API
-internal import Gossip
 internal import LockLease
 internal import MemberAPI
 internal import Operations

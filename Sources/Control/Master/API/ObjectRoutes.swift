@@ -1,7 +1,6 @@
 // Routes that list, show and delete the objects that only manifests create and change.
 
 internal import API
-internal import JobList
 internal import Manifests
 internal import MemberAPI
 internal import Operations

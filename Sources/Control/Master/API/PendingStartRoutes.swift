@@ -2,9 +2,7 @@
 
 internal import API
 internal import JobIndex
-internal import JobList
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Verdicts

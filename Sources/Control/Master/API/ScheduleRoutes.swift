@@ -1,6 +1,5 @@
 internal import API
 internal import CronEval
-internal import JobList
 internal import Manifests
 internal import MemberAPI
 internal import Operations

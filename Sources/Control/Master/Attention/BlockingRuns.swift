@@ -1,5 +1,4 @@
 internal import API
-internal import JobList
 internal import CronEval
 internal import LockLease
 internal import MemberAPI

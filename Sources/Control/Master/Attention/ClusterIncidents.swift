@@ -1,10 +1,8 @@
 // What is wrong with the members and the cluster, as a master sees it at this moment.
 
 internal import API
-internal import Notifier
 internal import Verdicts
 internal import Gossip
-internal import JobList
 internal import Manifests
 internal import MemberAPI
 internal import Messages

@@ -1,6 +1,4 @@
 internal import API
-internal import CronEval
-internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Messages

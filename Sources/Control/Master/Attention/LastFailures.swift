@@ -4,7 +4,6 @@ internal import Notifier
 internal import JobIndex
 internal import LockLease
 internal import MemberAPI
-internal import Operations
 internal import Vocabulary
 
 /// Where a master looks up the last runs of failing jobs.

@@ -1,10 +1,7 @@
 // Nodes normally send all alerts, so a master has to send those that say that they cannot.
 
 internal import Notifier
-internal import CronEval
 internal import Gossip
-internal import JobList
-internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Messages

@@ -1,6 +1,5 @@
 internal import API
 internal import Gossip
-internal import MemberAPI
 internal import Membership
 internal import Messages
 internal import Operations

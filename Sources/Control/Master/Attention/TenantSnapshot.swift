@@ -4,7 +4,6 @@ internal import API
 internal import CronEval
 internal import Gossip
 internal import JobIndex
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import MemberAPI

@@ -3,10 +3,8 @@
 internal import API
 internal import JobIndex
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
-internal import Verdicts
 internal import Vocabulary
 
 extension MasterContext {

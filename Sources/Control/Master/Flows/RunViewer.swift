@@ -1,7 +1,6 @@
 // Builds the API's views of runs, with details that their records lack.
 
 internal import API
-internal import JobList
 internal import LockLease
 internal import Operations
 internal import Verdicts

@@ -4,7 +4,6 @@ internal import Certificates
 internal import API
 internal import Gossip
 internal import HTTPClient
-internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Membership

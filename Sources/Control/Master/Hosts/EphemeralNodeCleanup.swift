@@ -1,6 +1,5 @@
 internal import API
 internal import Gossip
-internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Membership

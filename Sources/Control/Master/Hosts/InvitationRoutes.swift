@@ -1,11 +1,9 @@
 // How hosts come into a cluster, and get their certificates.
 
 internal import API
-internal import Fields
 internal import Operations
 internal import Certificates
 internal import ClusterAccess
-internal import Gossip
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI

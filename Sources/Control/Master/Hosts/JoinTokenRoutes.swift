@@ -1,9 +1,7 @@
 internal import API
 internal import Certificates
 internal import ClusterAccess
-internal import Fields
 internal import Gossip
-internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Operations

@@ -2,7 +2,6 @@
 
 internal import API
 internal import CronEval
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

@@ -1,7 +1,6 @@
 internal import API
 internal import MemberAPI
 internal import Operations
-internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:rename`.
 struct RenameRoutes: RouteGroup {

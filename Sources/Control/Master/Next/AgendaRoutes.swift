@@ -1,6 +1,5 @@
 internal import API
 internal import JobIndex
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import MemberAPI

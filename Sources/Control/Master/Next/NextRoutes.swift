@@ -3,7 +3,6 @@
 internal import API
 internal import JobIndex
 internal import Verdicts
-internal import JobList
 internal import CronEval
 internal import Gossip
 internal import LockLease

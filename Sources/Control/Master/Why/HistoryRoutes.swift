@@ -1,8 +1,6 @@
 internal import API
-internal import Fields
 internal import LockLease
 internal import MemberAPI
-internal import Notifier
 internal import Operations
 internal import Verdicts
 internal import Vocabulary

@@ -1,8 +1,6 @@
 // Reads the unfinished work for which a job or its chain may be waiting.
 
-internal import JobList
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Verdicts

@@ -2,8 +2,6 @@ internal import API
 internal import Notifier
 internal import Verdicts
 internal import Manifests
-internal import CronEval
-internal import Gossip
 internal import LockLease
 internal import LogSink
 internal import MemberAPI

@@ -1,6 +1,5 @@
 // Pauses an app, and drains its hosts.
 
-internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary

@@ -3,7 +3,6 @@
 // stored about the app.
 
 internal import Fields
-internal import LockLease
 internal import Manifests
 package import Vocabulary
 

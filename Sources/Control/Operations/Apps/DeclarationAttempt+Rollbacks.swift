@@ -1,8 +1,6 @@
 // Keeps an app's jobs running after its code is rolled back to an older build (version number).
 // Here `code` is the list of jobs that a worker has sent, and `state` is the app's stored state.
 
-internal import API
-internal import LockLease
 internal import Manifests
 internal import Vocabulary
 

@@ -1,5 +1,4 @@
 package import API
-internal import Vocabulary
 
 /// Which workers of one app are alive, according to the reports of all nodes; pure.
 ///

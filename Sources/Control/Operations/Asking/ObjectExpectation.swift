@@ -1,7 +1,6 @@
 // Preconditions for optimistic concurrency control.
 
 package import LockLease
-internal import Manifests
 package import Vocabulary
 
 /// A caller's precondition on the object that it wants to change.

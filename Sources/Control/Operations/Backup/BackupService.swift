@@ -1,5 +1,3 @@
-internal import Vocabulary
-
 /// Backs up and restores a cluster.
 package struct BackupService: OperationService {
     package let editor: Editor

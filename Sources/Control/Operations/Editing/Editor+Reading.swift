@@ -2,7 +2,6 @@
 
 package import CronEval
 internal import Gossip
-internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary

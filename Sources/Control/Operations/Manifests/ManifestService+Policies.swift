@@ -3,7 +3,6 @@
 internal import API
 internal import Documents
 internal import Fields
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages

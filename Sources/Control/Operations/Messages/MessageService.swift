@@ -4,7 +4,6 @@ package import API
 internal import Documents
 internal import Fields
 internal import Gossip
-internal import JobList
 internal import LockLease
 package import Messages
 package import Vocabulary

@@ -2,7 +2,6 @@
 
 internal import Documents
 package import Fields
-internal import JobList
 package import LockLease
 package import Vocabulary
 

@@ -2,7 +2,6 @@
 
 internal import LockLease
 internal import Manifests
-internal import Vocabulary
 
 extension Accounts {
     /// Throws if any of `tenants` has reached its user quota.

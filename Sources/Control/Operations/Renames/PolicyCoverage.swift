@@ -1,6 +1,5 @@
 internal import Documents
 internal import Fields
-internal import LockLease
 internal import Manifests
 internal import Messages
 internal import Vocabulary

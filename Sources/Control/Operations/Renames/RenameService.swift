@@ -1,7 +1,4 @@
-internal import Documents
-internal import Fields
 internal import Gossip
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages

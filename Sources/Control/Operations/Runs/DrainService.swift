@@ -1,4 +1,3 @@
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Platform

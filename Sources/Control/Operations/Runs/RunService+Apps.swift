@@ -1,7 +1,6 @@
 // Starts that an application's code requests, and their outcomes.
 
 internal import LockLease
-internal import Manifests
 package import Vocabulary
 
 /// The state of one requested execution of a job, across all its attempts and shards.

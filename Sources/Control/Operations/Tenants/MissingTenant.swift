@@ -1,6 +1,5 @@
 // Detecting requests for a tenant that does not exist.
 
-internal import JobList
 internal import Vocabulary
 
 /// The details about a nonexistent tenant that are shown to callers with a cluster role.

@@ -1,5 +1,4 @@
 internal import Gossip
-internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary

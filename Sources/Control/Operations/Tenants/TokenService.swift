@@ -1,6 +1,4 @@
 internal import Gossip
-internal import JobList
-internal import LockLease
 package import Manifests
 package import Sealing
 package import Vocabulary

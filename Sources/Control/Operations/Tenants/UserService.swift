@@ -2,7 +2,6 @@
 
 package import API
 internal import Gossip
-internal import LockLease
 package import Manifests
 package import Vocabulary
 

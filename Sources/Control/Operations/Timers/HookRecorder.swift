@@ -2,7 +2,6 @@
 
 package import API
 internal import Documents
-internal import JobList
 internal import LockLease
 package import Platform
 package import Vocabulary

@@ -1,6 +1,5 @@
 package import API
 internal import Gossip
-internal import JobList
 package import LockLease
 internal import Sealing
 package import Vocabulary

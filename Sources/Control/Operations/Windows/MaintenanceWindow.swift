@@ -3,8 +3,6 @@ internal import CronEval
 internal import Documents
 package import Fields
 internal import LockLease
-internal import Manifests
-internal import Messages
 package import Vocabulary
 
 /// A maintenance window as stored: the pauses and silences that were planned together; pure.

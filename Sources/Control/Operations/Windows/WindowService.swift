@@ -1,5 +1,4 @@
 package import API
-internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages

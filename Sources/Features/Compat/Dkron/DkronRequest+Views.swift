@@ -1,13 +1,10 @@
 // Renders jobs, runs and members in Dkron's format.
 
-internal import API
 internal import Gossip
 internal import HTTPService
 internal import Imports
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
-internal import Membership
 internal import Operations
 internal import Platform
 internal import Vocabulary

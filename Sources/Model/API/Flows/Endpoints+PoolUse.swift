@@ -1,7 +1,6 @@
 // The endpoint that lists the runs holding a pool's slots, and the starts waiting for one.
 
 package import Fields
-internal import Vocabulary
 
 extension Endpoints {
     package static let poolUse = GetEndpoint<String, Nothing, PoolUseView>(

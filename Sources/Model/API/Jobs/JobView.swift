@@ -1,7 +1,6 @@
 // The API representation of a job.
 
 package import Fields
-internal import Manifests
 package import Vocabulary
 
 /// One job with its current status.

@@ -1,5 +1,4 @@
 internal import HTTPClient
-internal import LockLease
 package import Vocabulary
 
 /// The addresses, credentials and limits of the etcd store.
