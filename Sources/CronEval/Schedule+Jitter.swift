@@ -59,11 +59,7 @@ extension Schedule {
     /// Returns the schedule with each time delayed according to the jitter history in `changes`.
     ///
     /// `seed` is the job's uid.
-    package func following(
-        _ changes: [JitterChange],
-        seed: String,
-        in zones: ZoneCatalog
-    ) -> Self {
+    package func following(_ changes: [JitterChange], seed: String, in zones: ZoneCatalog) -> Self {
         guard let newest = changes.last else { return self }
         var periods: [DelayPeriod] = []
         var start = DelayPeriod.earliest

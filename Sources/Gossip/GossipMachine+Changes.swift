@@ -171,10 +171,7 @@ extension GossipMachine {
     }
 
     /// The replica positions of members that are present, or that failed within `span`.
-    package func positionsSeen(
-        within span: Duration,
-        at now: MonotonicInstant
-    ) -> [Position] {
+    package func positionsSeen(within span: Duration, at now: MonotonicInstant) -> [Position] {
         roster.records.filter { record in
             record.member.isPresent
                 || record.member.state == .failed && record.since.duration(to: now) <= span
@@ -265,11 +262,7 @@ extension GossipMachine {
     /// Requests the missing batches from `source` over a stream.
     private mutating func fetch(from source: PeerAddress) {
         changes.repair = .fetching
-        exchange(
-            .pull(after: changes.applied.revision),
-            with: source,
-            for: .pull(from: source)
-        )
+        exchange(.pull(after: changes.applied.revision), with: source, for: .pull(from: source))
     }
 
     /// Picks a peer that is likely to have the missing batches.

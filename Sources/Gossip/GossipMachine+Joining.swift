@@ -188,10 +188,7 @@ extension GossipMachine {
     /// Small clusters have fewer members dialing, so they redial sooner if that costs few packets.
     private mutating func scheduleRedial(asking count: Int = 1, at now: MonotonicInstant) {
         let share = tuning.probeInterval * (roster.presentCount + 1)
-        let interval = min(
-            tuning.redialInterval,
-            max(tuning.redialPause * max(1, count), share)
-        )
+        let interval = min(tuning.redialInterval, max(tuning.redialPause * max(1, count), share))
         deadlines.redial = now + interval / 2 + jitter(below: interval)
     }
 

@@ -9,11 +9,7 @@ extension GossipMachine {
     private static let correctionLimit = 4
     private static let maxEpoch: UInt64 = 1 << 61
 
-    mutating func receive(
-        _ frames: [Frame],
-        from address: PeerAddress,
-        at now: MonotonicInstant
-    ) {
+    mutating func receive(_ frames: [Frame], from address: PeerAddress, at now: MonotonicInstant) {
         prober.lastReceivedAt = now
         var corrections: [Statement] = []
         for frame in frames {

@@ -79,11 +79,7 @@ extension GossipMachine {
         for part in parts { send([.signal(0, part, from: me.name)], to: targets.map(\.address)) }
     }
 
-    private mutating func dispatch(
-        _ kill: KillOrder,
-        to target: Member,
-        at now: MonotonicInstant
-    ) {
+    private mutating func dispatch(_ kill: KillOrder, to target: Member, at now: MonotonicInstant) {
         if orders.open.count >= tuning.killLimit {
             let oldest = orders.open.removeFirst()
             outbox.append(.report(.killUnacknowledged(oldest.kill.run, by: oldest.target.name)))

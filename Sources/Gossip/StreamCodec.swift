@@ -77,9 +77,7 @@ package enum StreamCodec {
     }
 
     /// Decodes a request; safe for arbitrary input.
-    package static func decodeRequest(
-        _ bytes: [UInt8]
-    ) throws(UnreadableValue) -> StreamRequest {
+    package static func decodeRequest(_ bytes: [UInt8]) throws(UnreadableValue) -> StreamRequest {
         var reader = try ByteReader(message: bytes)
         let code = try reader.byte()
         switch RequestType(rawValue: code) {

@@ -148,10 +148,7 @@ package protocol LeaseStore: Sendable {
     /// The batches after `revision`, oldest first, at most `limit`.
     ///
     /// - Throws: ``StoreError/compacted(oldest:)`` if the history no longer goes back that far.
-    func changes(
-        after revision: Revision,
-        limit: Int
-    ) async throws(StoreError) -> [ChangeBatch]
+    func changes(after revision: Revision, limit: Int) async throws(StoreError) -> [ChangeBatch]
     /// Returns objects and tombstones in key order after `key`, and the position they were read at.
     func snapshot(
         after key: ObjectKey?,
@@ -386,10 +383,7 @@ extension LeaseStore {
     }
 
     /// Checks and renews the session, which suffices if a session is only a row with a beat.
-    package func resumeSession(
-        _ session: SessionID,
-        of node: NodeName
-    ) async throws(StoreError) {
+    package func resumeSession(_ session: SessionID, of node: NodeName) async throws(StoreError) {
         let views = try await sessions()
         guard views.contains(where: { $0.id == session && $0.isLive && $0.node.name == node })
         else { throw .sessionLost }

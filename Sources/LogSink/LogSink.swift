@@ -39,11 +39,7 @@ package protocol LogSink: LogReader {
     /// - Throws: ``LogError/noSuchLog(_:)``, ``LogError/closed(_:)``, ``LogError/gap(_:from:to:)``;
     ///   nothing is appended then. After ``LogError/unavailable(_:)`` from a server, it is unknown
     ///   whether anything was appended.
-    func append(
-        _ batch: LogBatch,
-        to run: RunID,
-        at offset: Int64?
-    ) async throws(LogError) -> Int64
+    func append(_ batch: LogBatch, to run: RunID, at offset: Int64?) async throws(LogError) -> Int64
     /// Replaces the stored progress and results of `run`, even if its log is closed.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.

@@ -81,9 +81,7 @@ package struct SecretMask: Sendable {
             }
             let number = Int32(nodes.count)
             let parent = nodes[Int(node)]
-            nodes.append(
-                Node(byte: byte, nextSibling: parent.firstChild, depth: parent.depth + 1)
-            )
+            nodes.append(Node(byte: byte, nextSibling: parent.firstChild, depth: parent.depth + 1))
             nodes[Int(node)].firstChild = number
             node = number
         }

@@ -154,9 +154,7 @@ struct CommandLineReader {
         }
     }
 
-    private func assignArguments(
-        of command: Command
-    ) throws(UsageError) -> [String: [String]] {
+    private func assignArguments(of command: Command) throws(UsageError) -> [String: [String]] {
         var left = positionals[...]
         var found: [String: [String]] = [:]
         for argument in command.arguments {

@@ -18,10 +18,7 @@ extension Invocation {
     }
 
     /// Returns a copy in which each object name is replaced by the result of `name`.
-    package func mappingNames(
-        in table: CommandTable,
-        _ name: (NameArgument) -> String
-    ) -> Self {
+    package func mappingNames(in table: CommandTable, _ name: (NameArgument) -> String) -> Self {
         guard let command = table.command(at: path) else { return self }
         var (arguments, options) = (arguments, options)
         func replace(_ words: inout [String]?, from source: ValueSource) {

@@ -5,9 +5,7 @@ internal import Platform
 /// Saves the context (URL, admin token and CA certificate) for `rota` on a new master's host.
 enum AdminContext {
     static func save(_ token: String, authority: String, for plan: HostPlan) async throws {
-        try await save(
-            ClusterContext(urls: [masterURL(plan)], token: token, authority: authority)
-        )
+        try await save(ClusterContext(urls: [masterURL(plan)], token: token, authority: authority))
     }
 
     /// Saves the context of a master that joins `masters`, but leaves a user's current one current.
@@ -22,11 +20,7 @@ enum AdminContext {
         let own = masterURL(plan)
         let urls = [own] + masters.map { "https://" + $0 }.filter { $0 != own }
         do {
-            let context = ClusterContext(
-                urls: urls,
-                token: try await token(),
-                authority: authority
-            )
+            let context = ClusterContext(urls: urls, token: try await token(), authority: authority)
             try await save(context, selecting: false)
         } catch {
             print("! cannot save a context: \(error). See rota context add --help")

@@ -40,9 +40,7 @@ package enum InitCommand {
 
     /// Creates an admin token in a store, given the master's URL, and the first user if needed.
     package typealias MakeAdmin =
-        @Sendable (any LeaseStore, String) async throws -> (
-            token: AccessToken, link: String?
-        )
+        @Sendable (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
 
     package static func run(
         _ invocation: Invocation,

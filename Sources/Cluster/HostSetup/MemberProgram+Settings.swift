@@ -65,11 +65,7 @@ extension MemberProgram {
     ]
 
     private static let masterOptions: [Option] = [
-        .text(
-            "public-url",
-            "URL",
-            "The base URL for browsers and links, if not this master's own"
-        ),
+        .text("public-url", "URL", "The base URL for browsers and links, if not this master's own"),
         .text("cluster-name", "NAME", "The cluster's name in alerts (the host name in its links)"),
         .text(
             "alert-addresses",

@@ -10,9 +10,7 @@ package import Vocabulary
 
 extension Replica {
     /// The object called `key`; `nil` if there is none or it is deleted.
-    package nonisolated func record(
-        _ key: ObjectKey
-    ) async throws(ReplicaError) -> ObjectRecord? {
+    package nonisolated func record(_ key: ObjectKey) async throws(ReplicaError) -> ObjectRecord? {
         let version = version
         if let known = recordCache.content(of: key, at: version) { return known }
         let condition = "\(ObjectKey.isEqual) AND deleted=0"

@@ -42,10 +42,7 @@ extension Replica {
                 meta.logBytes -= entry.bytes
                 meta.horizon = entry.position
             }
-            try file.connection.run(
-                "DELETE FROM log WHERE number<?",
-                [.integer(meta.firstLogged)]
-            )
+            try file.connection.run("DELETE FROM log WHERE number<?", [.integer(meta.firstLogged)])
             if let horizon = try file.tombstonesEnd(below: meta.horizon.revision, by: rule, limit) {
                 try file.connection.run(
                     "DELETE FROM object WHERE deleted=1 AND (epoch, sequence)<=(?, ?)",

@@ -24,10 +24,7 @@ package protocol ReplicatedList: Sendable {
     /// Only an empty result means that there are no more.
     ///
     /// - Throws: ``ReplicaError/compacted(horizon:)`` if `revision` is not in the kept history.
-    func changes(
-        after revision: Revision,
-        limit: Int
-    ) async throws(ReplicaError) -> [ChangeBatch]
+    func changes(after revision: Revision, limit: Int) async throws(ReplicaError) -> [ChangeBatch]
     /// Returns the rows after `key`, tombstones included, encoded for another replica.
     ///
     /// Only an empty page marks the end. Positions differ if the replica advances between pages.

@@ -35,12 +35,7 @@ package struct MemberClient: Sendable {
         within timeout: Duration
     ) async throws(HTTPClientError) -> HTTPClientResponse {
         let url = "\(certificates == nil ? "http" : "https")://\(address)\(path)"
-        var call = HTTPCall(
-            method: method,
-            url: url,
-            timeout: timeout,
-            proxy: .none
-        )
+        var call = HTTPCall(method: method, url: url, timeout: timeout, proxy: .none)
         call.identity.authorityText = certificates?.trusted.pem
         call.headers = [(name: "Authorization", value: "Bearer \(token())")]
         if let body {

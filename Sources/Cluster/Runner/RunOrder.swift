@@ -33,13 +33,7 @@ package struct RunOrder: Equatable, Sendable {
     /// It is `nil` from nodes before 0.4.0, or if the host lacks the zone.
     package var localTime: LocalTime?
 
-    package init(
-        grant: Grant,
-        name: ObjectKey,
-        spec: JobSpec,
-        node: NodeName,
-        session: SessionID
-    ) {
+    package init(grant: Grant, name: ObjectKey, spec: JobSpec, node: NodeName, session: SessionID) {
         self.init(grant: grant, name: name, sharing: SharedSpec(spec), node: node, session: session)
     }
 

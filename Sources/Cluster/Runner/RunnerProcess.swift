@@ -31,12 +31,7 @@ package enum RunnerProcess {
         )
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }
-        let server = RunnerServer(
-            loop: loop,
-            settings: settings,
-            cgroups: host.cgroups,
-            log: log
-        )
+        let server = RunnerServer(loop: loop, settings: settings, cgroups: host.cgroups, log: log)
         try ChildReaper.adoptOrphans()
         let manager = try RunManager(
             loop: loop,

@@ -196,17 +196,11 @@ struct JobTable: Sendable {
         let base = origin >> Self.baseShift & 0xF
         guard base != Self.noBase else { return overflow[slot]?.revision ?? .zero }
         let start = revisionBases[Int(base)]
-        return Revision(
-            epoch: start.epoch,
-            sequence: start.sequence + origin >> Self.offsetShift
-        )
+        return Revision(epoch: start.epoch, sequence: start.sequence + origin >> Self.offsetShift)
     }
 
     mutating func setRevision(of slot: JobSlot, to revision: Revision) {
-        let start = Revision(
-            epoch: revision.epoch,
-            sequence: revision.sequence & ~0xFFFF_FFFF
-        )
+        let start = Revision(epoch: revision.epoch, sequence: revision.sequence & ~0xFFFF_FFFF)
         var base = revisionBases.firstIndex(of: start)
         if base == nil, revisionBases.count < Self.noBase {
             base = revisionBases.count

@@ -190,11 +190,7 @@ struct ScheduleLibrary: Sendable {
     ///
     /// - Complexity: A few nanoseconds for a cached result, and about 50 more with `H`. Otherwise a
     ///   search, plus a compilation of about 1 µs for jitter or new `H` values.
-    mutating func next(
-        _ index: Index,
-        for seed: JobSeed,
-        after instant: Instant
-    ) -> Instant? {
+    mutating func next(_ index: Index, for seed: JobSeed, after instant: Instant) -> Instant? {
         if caches[index]?.key.hasJitter == false {
             if caches[index]?.hashFields == nil {
                 return caches[index]?.compiled[0].next(after: instant)

@@ -204,10 +204,7 @@ extension SchedulerMachine {
         if entry.pendingStart.cause.waitsInPause, let plan = jobs.plan(of: slot),
             let end = plans.pause(of: plan, at: now.wall)?.until
         {
-            let next = min(
-                end + .milliseconds(1),
-                now.wall + Self.pauseCheckInterval
-            )
+            let next = min(end + .milliseconds(1), now.wall + Self.pauseCheckInterval)
             return pendingStarts.wait(id, .waiting, until: next)
         }
         var worker = worker(of: slot)

@@ -87,12 +87,7 @@ package struct CalendarEntry: Equatable, Sendable {
     package var digest: Digest
     package var calendar: DatedCalendar
 
-    package init(
-        name: ObjectKey,
-        revision: Revision,
-        digest: Digest,
-        calendar: DatedCalendar
-    ) {
+    package init(name: ObjectKey, revision: Revision, digest: Digest, calendar: DatedCalendar) {
         self.name = name
         self.revision = revision
         self.digest = digest

@@ -307,11 +307,7 @@ extension SchedulerMachine {
     }
 
     /// The inputs that determine the order of the nodes for the job's run at `due`.
-    func routeContext(
-        _ slot: JobSlot,
-        _ group: RankingGroup,
-        due: Instant
-    ) -> RouteContext {
+    func routeContext(_ slot: JobSlot, _ group: RankingGroup, due: Instant) -> RouteContext {
         var context = RouteContext(route: ranking.route(of: group))
         switch context.route {
         case .spread, .leastLoaded, .node: break

@@ -34,10 +34,7 @@ extension SchedulerMachine {
             guard let rank = ranking.rank(group, shard, context) else { return nil }
             if rank == 0 { buckets.insert(TimerBuckets(bucket: bucket)) }
         }
-        return TimerAssignment(
-            revision: jobs.revision(of: slot),
-            buckets: buckets
-        )
+        return TimerAssignment(revision: jobs.revision(of: slot), buckets: buckets)
     }
 
     /// Counts timer runs against their workers' free slots, until those are next reported.

@@ -122,10 +122,7 @@ package struct SchedulerMachine: Sendable {
     /// One call returns at most one claim and one wake-up.
     ///
     /// - Complexity: O(due items · log jobs), bounded by the settings' limits per call.
-    package mutating func handle(
-        _ event: SchedulerEvent,
-        at now: Moment
-    ) -> [SchedulerAction] {
+    package mutating func handle(_ event: SchedulerEvent, at now: Moment) -> [SchedulerAction] {
         checkClocks(at: now)
         var actions: [SchedulerAction] = []
         switch event {

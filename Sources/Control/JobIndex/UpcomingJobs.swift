@@ -75,10 +75,7 @@ package actor UpcomingJobs {
     /// Returns those of `jobs` that still exist, with current due times; evaluates no other job.
     ///
     /// - Throws: If that takes more than ten seconds.
-    package func renewed(
-        _ jobs: [JobSummary],
-        at now: Instant
-    ) async throws -> [JobSummary] {
+    package func renewed(_ jobs: [JobSummary], at now: Instant) async throws -> [JobSummary] {
         let deadline = SystemClock.monotonic + Self.timeout
         guard await update(refreshing: { _ in false }, and: jobs, at: now, until: deadline) else {
             throw Problems.search.stillReadingList()
@@ -109,11 +106,7 @@ package actor UpcomingJobs {
 
     /// Indexes changes for at most `time`, and returns whether the index has caught up.
     private func advance(at now: Instant, for time: Duration) async -> Bool {
-        await update(
-            refreshing: { _ in false },
-            at: now,
-            until: SystemClock.monotonic + time
-        )
+        await update(refreshing: { _ in false }, at: now, until: SystemClock.monotonic + time)
     }
 
     /// Updates the index, for one caller at a time, and returns whether it is up to date.

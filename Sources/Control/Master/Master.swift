@@ -214,11 +214,7 @@ package struct Master: Sendable {
     /// Applies time zone data that is installed while this master runs.
     private func watchTimeZones() async {
         var manager = ZoneManager(context.zones)
-        await context.monitor.loop(
-            .timeZones,
-            every: Self.pollTimeout,
-            startsAtOnce: true
-        ) {
+        await context.monitor.loop(.timeZones, every: Self.pollTimeout, startsAtOnce: true) {
             let former = context.zones.release
             if manager.update(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
                 await context.upcoming.renewZones()

@@ -15,10 +15,7 @@ package struct JobSchedules: Sendable {
     }
 
     /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
-    package func schedule(
-        of record: ObjectRecord,
-        _ job: Job
-    ) async throws -> Schedule? {
+    package func schedule(of record: ObjectRecord, _ job: Job) async throws -> Schedule? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
             let found = try await calendars.all(of: use, in: record.key.tenant)

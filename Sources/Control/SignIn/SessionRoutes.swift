@@ -45,9 +45,7 @@ struct SessionRoutes: Sendable {
         ]
     }
 
-    private func signIn(
-        _ request: Request<SignInRequest>
-    ) async throws -> Reply<CallerView> {
+    private func signIn(_ request: Request<SignInRequest>) async throws -> Reply<CallerView> {
         let http = request.call.request
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
@@ -92,9 +90,7 @@ struct SessionRoutes: Sendable {
         try await view(request.call.principal, in: request.call.tenant)
     }
 
-    private func setProfile(
-        _ request: Request<ProfileRequest>
-    ) async throws -> CallerView {
+    private func setProfile(_ request: Request<ProfileRequest>) async throws -> CallerView {
         let call = request.call
         try await requireAllRights(call)
         try await sessions.operations.users.setProfile(request.body, as: try user(call))
@@ -141,10 +137,7 @@ struct SessionRoutes: Sendable {
         return sessions.caller(of: call)
     }
 
-    private func view(
-        _ principal: Principal,
-        in tenant: String
-    ) async throws -> CallerView {
+    private func view(_ principal: Principal, in tenant: String) async throws -> CallerView {
         var view = CallerView()
         view.name = principal.name
         view.kind = OpenEnum(principal.isMember ? .member : principal.token == nil ? .user : .token)

@@ -92,10 +92,7 @@ package final class Sessions: Sendable {
         return try await principal(ofSession: cookie, from: request.peer)
     }
 
-    func principal(
-        ofSession cookie: String,
-        from address: String
-    ) async throws -> Principal {
+    func principal(ofSession cookie: String, from address: String) async throws -> Principal {
         let ended = Problems.signIn.sessionEnded()
         guard let secret = LoginSecret(cookie) else { throw ended }
         let state = try await accounts.state(of: secret.account)
@@ -121,10 +118,7 @@ package final class Sessions: Sendable {
     }
 
     /// Opens a session by `code` (and a new `password`), by `token`, or by `name` and `password`.
-    func open(
-        by fields: SignInRequest,
-        _ request: HTTPRequest
-    ) async throws -> LoginSecret {
+    func open(by fields: SignInRequest, _ request: HTTPRequest) async throws -> LoginSecret {
         try request.requireSameOrigin(orNone: true)
         if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
             throw Problems.signIn.sessionNeedsHTTPS()

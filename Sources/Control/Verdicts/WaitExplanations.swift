@@ -46,10 +46,6 @@ extension RunRecord {
     /// The approvers and deadline of an open approval, as a reason for waiting.
     package func approvalWait(_ job: JobSpec) -> Reason? {
         guard state.isOpen, case .approval(let task) = job.task else { return nil }
-        return Reasons.waits.awaitsApproval(
-            task.approvers,
-            claimedAt + task.deadline,
-            id
-        )
+        return Reasons.waits.awaitsApproval(task.approvers, claimedAt + task.deadline, id)
     }
 }

@@ -74,10 +74,7 @@ package struct WaitReader {
     }
 
     /// Adds the runs that take slots of `nodes`, or of their workers, to `facts`.
-    private func readHolders(
-        on nodes: Set<NodeName>,
-        into facts: inout NodeFacts
-    ) async throws {
+    private func readHolders(on nodes: Set<NodeName>, into facts: inout NodeFacts) async throws {
         var runs = try await store.openTimerRuns(in: nil).filter { nodes.contains($0.node) }
         for node in nodes { runs += try await store.openRuns { $0.node = node } }
         for (job, runs) in Dictionary(grouping: runs, by: \.key.job) {

@@ -117,11 +117,7 @@ extension ICalendarError {
             found.isEmpty
             ? "the file is empty"
             : "expected BEGIN:VCALENDAR, but found \(found.quoted)"
-        return Self(
-            .notICalendar,
-            line: line,
-            "\(problem). Give an iCalendar file (.ics) in UTF-8"
-        )
+        return Self(.notICalendar, line: line, "\(problem). Give an iCalendar file (.ics) in UTF-8")
     }
 
     static func unclosed(_ name: String, line: Int) -> Self {

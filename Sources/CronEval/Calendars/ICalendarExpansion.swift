@@ -18,9 +18,7 @@ struct ICalendarExpansion {
         self.notes = notes
     }
 
-    mutating func events(
-        of entries: [ICalendarEntry]
-    ) throws(ICalendarError) -> [AllDayEvent] {
+    mutating func events(of entries: [ICalendarEntry]) throws(ICalendarError) -> [AllDayEvent] {
         var candidates: [(entry: ICalendarEntry, start: Int64)] = []
         var overrides: [ICalendarEntry] = []
         for entry in entries {

@@ -189,9 +189,7 @@ private struct ICalendarRuleReader {
             if !rule.weekNumbers.isEmpty { throw misplaced("BYWEEKNO", "YEARLY") }
         }
         if !rule.positions.isEmpty, !parts.contains(where: { Self.dayParts.contains($0.name) }) {
-            throw invalid(
-                "BYSETPOS has no days to choose from. Add BYDAY or another BY… part"
-            )
+            throw invalid("BYSETPOS has no days to choose from. Add BYDAY or another BY… part")
         }
     }
 

@@ -33,12 +33,7 @@ package struct ScheduleError: Error, Equatable, Sendable {
     /// The problem, the offending value and a suggested fix, without the position.
     package let detail: Reason
 
-    init(
-        _ code: Code,
-        in field: ScheduleField? = nil,
-        at range: Range<Int>,
-        _ detail: Reason
-    ) {
+    init(_ code: Code, in field: ScheduleField? = nil, at range: Range<Int>, _ detail: Reason) {
         self.code = code
         self.field = field
         column = range.lowerBound + 1

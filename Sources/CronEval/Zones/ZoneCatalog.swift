@@ -37,10 +37,7 @@ package final class ZoneCatalog: Sendable {
     /// - Parameters:
     ///   - release: Which release of the database this is, for others to compare.
     ///   - load: The TZif bytes of a zone, or `nil`; called outside of any lock.
-    package init(
-        release: String = "unknown",
-        load: @escaping @Sendable (String) -> [UInt8]?
-    ) {
+    package init(release: String = "unknown", load: @escaping @Sendable (String) -> [UInt8]?) {
         state = Mutex(State(release: release))
         self.load = load
     }

@@ -121,10 +121,7 @@ struct XcronTimers {
     }
 
     /// Creates the job `name` if it is missing, and returns whether it calls the URL of `task`.
-    private func ensureCreated(
-        ofJob name: String,
-        for task: XcronTask
-    ) async throws -> Bool {
+    private func ensureCreated(ofJob name: String, for task: XcronTask) async throws -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do {
             _ = try await operations.foreignJobs.putForeignJob(

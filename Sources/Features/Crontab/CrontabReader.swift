@@ -29,10 +29,7 @@ struct CrontabReader {
     }
 
     /// Parses a line and applies it if it is an assignment; `description` is the comment above it.
-    mutating func content(
-        of line: Substring,
-        under description: String
-    ) -> CrontabFile.Content {
+    mutating func content(of line: Substring, under description: String) -> CrontabFile.Content {
         do throws(CrontabError) {
             if let (name, value) = CrontabSettings.assignment(line) {
                 let note = try settings.set(name, to: value)

@@ -23,9 +23,7 @@ package enum DkronJob {
 
     /// Translates a Dkron job, naming it the same in imports and the API so that clients can find
     /// it.
-    package static func translate(
-        _ document: Value
-    ) -> ImportedJob {
+    package static func translate(_ document: Value) -> ImportedJob {
         let source = document.withLowercaseNames
         let title = source.text("name")
         var it = Translation(source, title: title, name: ForeignName.uniqueSlug(for: title))

@@ -96,9 +96,7 @@ extension [ImportedJob] {
         let names = filter { $0.refusal == nil }.map(\.name)
         let order = parentsFirst
         for index in Set(indices).subtracting(order) {
-            self[index].fields["after"] = .refused(
-                "its upstream jobs form a cycle"
-            )
+            self[index].fields["after"] = .refused("its upstream jobs form a cycle")
         }
         var refused = Set(map(\.name)).subtracting(names)
         for index in order

@@ -197,10 +197,7 @@ extension WitnessedStore {
         try await writing(.openSession) { try await $0.openSession(node, term: term) }
     }
 
-    package func resumeSession(
-        _ session: SessionID,
-        of node: NodeName
-    ) async throws(StoreError) {
+    package func resumeSession(_ session: SessionID, of node: NodeName) async throws(StoreError) {
         try await writing(.resumeSession) { try await $0.resumeSession(session, of: node) }
     }
 

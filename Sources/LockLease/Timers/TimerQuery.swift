@@ -182,9 +182,7 @@ extension LeaseStore {
     /// - Parameter keep: How long a job keeps its timers in a state; `nil` leaves them alone.
     /// - Returns: The number of timers removed.
     /// - Throws: The store's errors; earlier removals are not rolled back.
-    package func pruneTimers(
-        keep: (UID, TimerState) -> Duration?
-    ) async throws(StoreError) -> Int {
+    package func pruneTimers(keep: (UID, TimerState) -> Duration?) async throws(StoreError) -> Int {
         let summary = try await timerSummary()
         var count = 0
         for (uid, job) in summary.jobs {

@@ -124,11 +124,7 @@ struct SQLiteLogTables {
     }
 
     /// Reads a page of the log that `row` describes.
-    func page(
-        of row: LogRow,
-        from offset: Int64,
-        limit: Int
-    ) throws(SQLiteError) -> LogPage {
+    func page(of row: LogRow, from offset: Int64, limit: Int) throws(SQLiteError) -> LogPage {
         var page = row.page(from: offset, limit: limit)
         var next: Int64 = 0
         if page.start > 0 {

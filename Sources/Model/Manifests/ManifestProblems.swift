@@ -115,10 +115,7 @@ package final class ManifestProblems: Catalogue {
             To delete them anyway, use rm on each object listed by: rota export --set {set} -o name
             """
     )
-    package let noManifest = PlainSentence(
-        "no-manifest",
-        "no manifest defines an object"
-    )
+    package let noManifest = PlainSentence("no-manifest", "no manifest defines an object")
     package let otherSetNamed = Sentence<String, String>(
         "other-set-named",
         """

@@ -257,26 +257,11 @@ package final class WarningReasons: Catalogue {
         "ignored-by-start",
         "{field} does not apply to runs that start {starts/ or }[[: {advice}]]"
     )
-    package let startsBySchedule = PlainSentence(
-        "starts-by-schedule",
-        "by the schedule"
-    )
-    package let startsAfterJobs = PlainSentence(
-        "starts-after-jobs",
-        "after other jobs"
-    )
-    package let startsManually = PlainSentence(
-        "starts-by-hand",
-        "manually"
-    )
-    package let startsByTimers = PlainSentence(
-        "starts-by-timers",
-        "by timers"
-    )
-    package let startsByWebhook = PlainSentence(
-        "starts-by-webhook",
-        "by the webhook"
-    )
+    package let startsBySchedule = PlainSentence("starts-by-schedule", "by the schedule")
+    package let startsAfterJobs = PlainSentence("starts-after-jobs", "after other jobs")
+    package let startsManually = PlainSentence("starts-by-hand", "manually")
+    package let startsByTimers = PlainSentence("starts-by-timers", "by timers")
+    package let startsByWebhook = PlainSentence("starts-by-webhook", "by the webhook")
     package let limitTimersByPool = PlainSentence(
         "limit-timers-by-pool",
         "timers run concurrently; to run one at a time, give the job a pool with limit: 1"

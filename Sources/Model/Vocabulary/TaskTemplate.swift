@@ -84,9 +84,7 @@ package struct TaskTemplate: Hashable, Sendable {
         // A channel's templates belong to no run, so they do not accept the newer run variables.
         let belongsToRun = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
         let runVariables = RunVariable.allCases.lazy.filter { belongsToRun || !$0.isNewInMessages }
-            .map(
-                \.rawValue
-            )
+            .map(\.rawValue)
         if name == Self.braces {
             pieces.append(.text("{{"))
         } else if extraNames.isEmpty, Self.isJSONName(name) {

@@ -79,9 +79,7 @@ package enum TextFileDecoder {
     }
 
     /// Returns the bytes as unvalidated UTF-8, with LF line endings and no byte order mark.
-    private static func cleaned(
-        _ bytes: some Collection<UInt8>
-    ) throws(TextFileError) -> [UInt8] {
+    private static func cleaned(_ bytes: some Collection<UInt8>) throws(TextFileError) -> [UInt8] {
         let utf8 = try utf8(bytes)
         let start = utf8.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
         guard utf8.contains(0x0A) else { return utf8[start...].map { $0 == 0x0D ? 0x0A : $0 } }
@@ -98,9 +96,7 @@ package enum TextFileDecoder {
     /// unchanged.
     ///
     /// This is for parsers that handle lines and damage themselves, such as the iCalendar parser.
-    package static func utf8(
-        _ bytes: some Collection<UInt8>
-    ) throws(TextFileError) -> [UInt8] {
+    package static func utf8(_ bytes: some Collection<UInt8>) throws(TextFileError) -> [UInt8] {
         let isBigEndian = bytes.starts(with: [0xFE, 0xFF])
         guard isBigEndian || bytes.starts(with: [0xFF, 0xFE]) else { return Array(bytes) }
         let rest = Array(bytes.dropFirst(2))

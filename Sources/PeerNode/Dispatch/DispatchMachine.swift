@@ -325,11 +325,7 @@ package struct DispatchMachine: Sendable {
 
     /// Begins a claim by requesting its jobs' definitions, or resends it unchanged if it is a
     /// retry.
-    private mutating func claim(
-        _ id: RequestID,
-        _ items: [ClaimItem],
-        at now: Moment
-    ) -> [Action] {
+    private mutating func claim(_ id: RequestID, _ items: [ClaimItem], at now: Moment) -> [Action] {
         guard let session else { return schedule(.claimRefused(id), at: now) }
         // Definitions are read once per request, because a retry must have the same items.
         if let sent = requests[id], sent.definitions != nil {
@@ -518,11 +514,7 @@ package struct DispatchMachine: Sendable {
     /// Gives a granted run back without starting it; the store decides whether it starts again.
     ///
     /// The shard of an unavailable node is lost with that node, since no other can run it.
-    mutating func refuse(
-        _ grant: Grant,
-        _ why: NotStartedReason,
-        at now: Moment
-    ) -> [Action] {
+    mutating func refuse(_ grant: Grant, _ why: NotStartedReason, at now: Moment) -> [Action] {
         let ending = RunEnding(Reasons.endings.notStarted(why.rawValue))
         let report = RunReport(grant, why == .ownerAway ? .lost : .returned, nil, ending)
         return [.refuse(grant, why)] + end(report, at: now)

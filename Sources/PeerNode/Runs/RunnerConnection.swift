@@ -560,10 +560,7 @@ package actor RunnerConnection: EventLoopActor {
     private func stopOnceLeasesHaveEnded() {
         let graces = ordered.values.filter { $0.spec.task.app != nil }.map(\.spec.flow.outageGrace)
         guard case let trust?? = briefing.trust, let grace = graces.max() else { return stopped() }
-        let end = max(
-            trust.until,
-            SystemClock.monotonic + min(grace, WorkerLease.maxLength)
-        )
+        let end = max(trust.until, SystemClock.monotonic + min(grace, WorkerLease.maxLength))
         schedule(at: end + WorkerLease.cancelMargin) { $0.stopped() }
     }
 

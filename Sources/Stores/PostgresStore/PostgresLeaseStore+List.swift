@@ -79,10 +79,7 @@ extension PostgresLeaseStore {
         try client.read(SliceQuery.object, key.parameters).first("\(key)") { $0.object() }
     }
 
-    package func changes(
-        after revision: Revision,
-        limit: Int
-    ) throws(StoreError) -> [ChangeBatch] {
+    package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
         let sequence = Int64(clamping: revision.sequence)
         let results = try client.read(
             [Step("SELECT epoch, floor FROM meta")]

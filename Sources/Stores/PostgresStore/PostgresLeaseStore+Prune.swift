@@ -172,10 +172,7 @@ extension PostgresLeaseStore {
         let least: [Parameter] = [.integer(max(1, kept))]
         let gone = "sequence<=(SELECT floor FROM meta WHERE sequence>$1)"
         return try sweep([
-            Step(
-                "UPDATE meta SET floor=greatest(floor, sequence-$1) WHERE sequence>$1",
-                least
-            ),
+            Step("UPDATE meta SET floor=greatest(floor, sequence-$1) WHERE sequence>$1", least),
             Step("DELETE FROM change WHERE \(gone)", least),
             Step("DELETE FROM batch WHERE \(gone)", least),
         ])

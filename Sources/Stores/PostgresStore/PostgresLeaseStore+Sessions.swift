@@ -9,10 +9,7 @@ extension PostgresLeaseStore {
         (SELECT count(*) FROM open_run WHERE open_run.session=session.id)
         """
 
-    package func openSession(
-        _ node: NodeIdentity,
-        term: Duration
-    ) throws(StoreError) -> SessionID {
+    package func openSession(_ node: NodeIdentity, term: Duration) throws(StoreError) -> SessionID {
         do throws(StoreError) {
             // If two nodes with the same name race, the unique index stops one of them.
             return try transact {
@@ -41,10 +38,7 @@ extension PostgresLeaseStore {
         return try client.read(sql).all("a session") { $0.session() }
     }
 
-    package func expire(
-        _ session: SessionID,
-        observed: Beat
-    ) throws(StoreError) -> Bool {
+    package func expire(_ session: SessionID, observed: Beat) throws(StoreError) -> Bool {
         try transact(counter: .session(session)) {
             try loadSlice([.begin, .lockedSession(session), clockRead])
         } decide: { model, now in

@@ -228,11 +228,7 @@ enum TimerStatements {
         )
     }
 
-    private static func values(
-        _ job: UID,
-        after: TimerPosition?,
-        limit: Int
-    ) -> [Parameter] {
+    private static func values(_ job: UID, after: TimerPosition?, limit: Int) -> [Parameter] {
         [
             .text(job), .instant(after?.at ?? .startOfTime),
             .integer(after?.keyHash.rawValue ?? -1), .integer(max(0, limit)),

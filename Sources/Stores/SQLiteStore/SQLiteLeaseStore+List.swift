@@ -28,10 +28,7 @@ extension SQLiteLeaseStore {
         try file().object(key)
     }
 
-    package func changes(
-        after revision: Revision,
-        limit: Int
-    ) throws(StoreError) -> [ChangeBatch] {
+    package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
         try read { file in
             let meta = try file.meta()
             let isSameHistory = revision == .zero || revision.epoch == meta.epoch

@@ -5,10 +5,7 @@ internal import SQLite
 package import Vocabulary
 
 extension SQLiteLeaseStore {
-    package func openSession(
-        _ node: NodeIdentity,
-        term: Duration
-    ) throws(StoreError) -> SessionID {
+    package func openSession(_ node: NodeIdentity, term: Duration) throws(StoreError) -> SessionID {
         var opened: SessionID?
         do throws(StoreError) {
             return try write { file in
@@ -35,10 +32,7 @@ extension SQLiteLeaseStore {
         }
     }
 
-    package func resumeSession(
-        _ session: SessionID,
-        of node: NodeName
-    ) async throws(StoreError) {
+    package func resumeSession(_ session: SessionID, of node: NodeName) async throws(StoreError) {
         let live = try views(
             where: "id=? AND node=? AND live=1",
             [.integer(session.rawValue), .text(node.text)]
@@ -82,10 +76,7 @@ extension SQLiteLeaseStore {
         }
     }
 
-    package func expire(
-        _ session: SessionID,
-        observed: Beat
-    ) throws(StoreError) -> Bool {
+    package func expire(_ session: SessionID, observed: Beat) throws(StoreError) -> Bool {
         try transact { file, model, _ in
             try file.load(session: session, into: &model)
         } call: { model, now in

@@ -40,10 +40,7 @@ extension StoreFile {
     }
 
     /// A further connection to a store that ``open(path:settings:isForMove:)`` has checked.
-    static func join(
-        path: String,
-        settings: SQLiteStoreSettings
-    ) throws(StoreError) -> StoreFile {
+    static func join(path: String, settings: SQLiteStoreSettings) throws(StoreError) -> StoreFile {
         let connection = try connect(path)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
         try file.prepare()
@@ -73,10 +70,7 @@ extension StoreFile {
     }
 
     /// Refuses a file that is something else, or of a newer release, before anything is written.
-    private static func checkKind(
-        _ path: String,
-        _ connection: Connection
-    ) throws(StoreError) {
+    private static func checkKind(_ path: String, _ connection: Connection) throws(StoreError) {
         let pragmas: [Int64]
         do throws(SQLiteError) {
             // Read in one transaction, since another process may be creating the store right now.
@@ -100,9 +94,7 @@ extension StoreFile {
             )
         }
         guard isStore || schemaChanges == 0 && application == 0 else {
-            throw .incompatible(
-                "\(path) is a database, but not a Rota store. Use another file"
-            )
+            throw .incompatible("\(path) is a database, but not a Rota store. Use another file")
         }
     }
 

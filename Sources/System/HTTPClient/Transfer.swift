@@ -76,9 +76,7 @@ final class Transfer {
     }
 
     /// Opens a socket for the freshly resolved `address`, if the call's rule allows it.
-    private func openSocket(
-        to address: UnsafeMutablePointer<curl_sockaddr>
-    ) -> curl_socket_t {
+    private func openSocket(to address: UnsafeMutablePointer<curl_sockaddr>) -> curl_socket_t {
         let bytes = unsafe withUnsafePointer(to: &address.pointee.addr) {
             unsafe NumericAddress.bytes(of: $0)
         }

@@ -34,9 +34,6 @@ extension ODBCError: CustomStringConvertible {
 extension ODBCError {
     /// Creates an error for which the driver supplied no diagnostics.
     init(work: String, state: String, _ message: String) {
-        self.init(
-            work: work,
-            records: [Record(state: state, native: 0, message: message)]
-        )
+        self.init(work: work, records: [Record(state: state, native: 0, message: message)])
     }
 }

@@ -190,12 +190,7 @@ package final class EventLoop: SerialExecutor, Sendable {
                 alarmDue = due
             }
             // Poll even while jobs keep coming, so that descriptors are not starved.
-            let count = unsafe epoll_wait(
-                epoll,
-                &ready,
-                Int32(ready.count),
-                isSleeping ? -1 : 0
-            )
+            let count = unsafe epoll_wait(epoll, &ready, Int32(ready.count), isSleeping ? -1 : 0)
             turn = state.withLock { state in
                 state.isAsleep = false
                 // The loop has two descriptors of its own.

@@ -5,10 +5,7 @@ internal import Vocabulary
 /// Reads small files whole, and replaces them atomically.
 package enum FileStore {
     /// Reads the file at `path`, and throws if it is larger than `limit`.
-    package static func read(
-        _ path: String,
-        limit: Int = 16 << 20
-    ) throws(SystemError) -> [UInt8] {
+    package static func read(_ path: String, limit: Int = 16 << 20) throws(SystemError) -> [UInt8] {
         let descriptor = try Descriptor.open(path, O_RDONLY)
         defer { close(descriptor) }
         var bytes: [UInt8] = []
@@ -93,10 +90,7 @@ package enum FileStore {
     }
 
     /// Creates the folder at `path`, and those above it.
-    package static func makeFolder(
-        _ path: String,
-        mode: UInt32 = 0o755
-    ) throws(SystemError) {
+    package static func makeFolder(_ path: String, mode: UInt32 = 0o755) throws(SystemError) {
         var prefix = path.hasPrefix("/") ? "" : "."
         for part in path.split(separator: "/") {
             prefix += "/\(part)"

@@ -83,9 +83,7 @@ package struct SocketAddress: Hashable, Sendable {
     }
 
     /// Calls `body` with the address as a `sockaddr` and its length.
-    func withSockaddr<Result>(
-        _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result
-    ) -> Result {
+    func withSockaddr<Result>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
         func call<Form>(with form: Form) -> Result {
             unsafe withUnsafePointer(to: form) { pointer in
                 unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {

@@ -99,10 +99,7 @@ package enum Terminal {
     /// Runs `line` with `/bin/sh` on this terminal, and waits for it to exit.
     ///
     /// `arguments` become `$1` and so on. Returns the exit code, or 128 plus the signal number.
-    package static func run(
-        _ line: String,
-        arguments: [String]
-    ) throws(SystemError) -> Int32 {
+    package static func run(_ line: String, arguments: [String]) throws(SystemError) -> Int32 {
         let argv = unsafe (["sh", "-c", line, "sh"] + arguments).map { unsafe strdup($0) } + [nil]
         defer { unsafe argv.forEach { unsafe free($0) } }
         var child: pid_t = 0

@@ -67,11 +67,7 @@ package struct FrameOpener {
     package init?(key: SecretKey, header: [UInt8]) {
         guard header.count == FrameSealer.headerLength else { return nil }
         Sodium.prepare()
-        let code = unsafe crypto_secretstream_xchacha20poly1305_init_pull(
-            &state,
-            header,
-            key.bytes
-        )
+        let code = unsafe crypto_secretstream_xchacha20poly1305_init_pull(&state, header, key.bytes)
         guard code == 0 else { return nil }
     }
 

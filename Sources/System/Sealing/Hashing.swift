@@ -56,14 +56,7 @@ package enum Hashing {
         )
         Sodium.prepare()
         var hash = [UInt8](repeating: 0, count: length)
-        _ = unsafe crypto_generichash(
-            &hash,
-            length,
-            bytes,
-            UInt64(bytes.count),
-            key,
-            key.count
-        )
+        _ = unsafe crypto_generichash(&hash, length, bytes, UInt64(bytes.count), key, key.count)
         return hash
     }
 

@@ -18,9 +18,7 @@ struct Invitations: CommandHandler {
                 session.printNote(
                     "! The store is SQLite, which other machines cannot reach. A fleet needs"
                 )
-                session.printNote(
-                    "  PostgreSQL or etcd; migrate with rota-master store move."
-                )
+                session.printNote("  PostgreSQL or etcd; migrate with rota-master store move.")
             }
             session.printNote("Run this as root on each new host, before \(end). Keep it secret.")
         } else {

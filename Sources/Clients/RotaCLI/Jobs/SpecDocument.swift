@@ -184,10 +184,7 @@ enum SpecDocument {
         return .object(task.members)
     }
 
-    private static func sqlTask(
-        _ statement: String,
-        _ given: Invocation
-    ) throws(Failure) -> Value {
+    private static func sqlTask(_ statement: String, _ given: Invocation) throws(Failure) -> Value {
         guard let connection = given.text("connection") else {
             throw .usage(
                 "--sql needs --connection: an ODBC connection string or data source name",

@@ -44,10 +44,7 @@ extension ObjectNoun {
     /// Returns the selected names without duplicates, in the order of `arguments`.
     ///
     /// - Throws: If nothing is named, or a pattern or selector matches no object.
-    func chosenNames(
-        by arguments: [String],
-        _ session: Session
-    ) async throws(Failure) -> [String] {
+    func chosenNames(by arguments: [String], _ session: Session) async throws(Failure) -> [String] {
         let given = session.invocation
         let labels = selectors.isEmpty ? [] : given.texts(Self.label).map { "label:" + $0 }
         if !selectors.isEmpty, let terms = given.text(Self.filter) {

@@ -187,12 +187,7 @@ struct SpecMerge {
     /// Applies both sides' changes to `base`; `mine` wins on a conflict.
     ///
     /// `nil` represents an absent field.
-    mutating func merge(
-        base: Value?,
-        mine: Value?,
-        theirs: Value?,
-        path: String = ""
-    ) -> Value? {
+    mutating func merge(base: Value?, mine: Value?, theirs: Value?, path: String = "") -> Value? {
         if mine == theirs || theirs == base { return mine }
         if mine == base { return theirs }
         guard let old = base == nil ? [:] : base?.object, let own = mine?.object,

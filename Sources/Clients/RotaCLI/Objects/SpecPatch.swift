@@ -56,10 +56,7 @@ struct SpecPatch {
         warn: (String) -> Void = { _ in }
     ) throws(Failure) -> Assignment {
         guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
-            throw .usage(
-                "\(edit.quoted) is not an assignment. Write KEY=VALUE",
-                next: example
-            )
+            throw .usage("\(edit.quoted) is not an assignment. Write KEY=VALUE", next: example)
         }
         let (path, shape) = Shape.mapping(fields).member(at: edit[..<equals])
         guard path.count <= Self.depthLimit, !path.contains(where: \.isEmpty) else {

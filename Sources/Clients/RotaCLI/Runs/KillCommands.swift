@@ -221,10 +221,7 @@ struct KillCommands: CommandHandler {
 
     /// Cancels a job's starts in batches, and returns the last response with all cancelled starts.
     private func cancelStarts(of name: String) async throws(Failure) -> Encoded<CancelledView> {
-        let batch = Endpoints.cancelStarts(
-            name,
-            query: BatchQuery { $0.limit = PageLimits.items }
-        )
+        let batch = Endpoints.cancelStarts(name, query: BatchQuery { $0.limit = PageLimits.items })
         var cancelled: [Encoded<TriggerView>] = []
         // Stop at the initial total: new starts could otherwise keep this loop going forever.
         var total: Int?

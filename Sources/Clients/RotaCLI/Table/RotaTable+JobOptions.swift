@@ -110,11 +110,7 @@ extension RotaTable {
 
     static let overlapOption = policy(\.overlap, "What to do if the previous run is still running")
     static let misfireOption = policy(\.misfire, "What to do with missed runs")
-    static let onTag = Option.repeated(
-        "on-tag",
-        "KEY=VALUE",
-        "Run only on nodes with this tag"
-    )
+    static let onTag = Option.repeated("on-tag", "KEY=VALUE", "Run only on nodes with this tag")
     static let onNode = Option.repeated(
         "on-node",
         "NODE",

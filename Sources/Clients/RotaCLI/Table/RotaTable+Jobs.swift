@@ -222,10 +222,7 @@ extension RotaTable {
                 RunReading.eachShard, ScheduledTimes.option,
             ],
             examples: [
-                Example(
-                    "rota run list --failed --since 1d",
-                    "List the failures of the last day."
-                ),
+                Example("rota run list --failed --since 1d", "List the failures of the last day."),
                 Example("rota run list --state failed,lost --job etl", "Combine several filters."),
                 Example("rota run list --job etl --times", "Include the times that were skipped."),
                 Example(

@@ -27,9 +27,7 @@ struct Timers: CommandHandler {
     static let state = Option.state("Only timers in this state", among: TimerState.words)
     /// The `--timer` option of `rota why`.
     static let whyOption = Option.text("timer", "KEY", "Explain what happened to this timer")
-        .excluding(
-            "at"
-        )
+        .excluding("at")
 
     let session: Session
 

@@ -157,9 +157,7 @@ extension Session {
             else { return nil }
             guard end > (start ?? times.now) else {
                 let mistake = start == nil ? "in the past" : "not after --from"
-                throw .usage(
-                    "--until is \(text.quoted), which is \(mistake). Use a later time"
-                )
+                throw .usage("--until is \(text.quoted), which is \(mistake). Use a later time")
             }
             return end
         }

@@ -287,10 +287,7 @@ package final class CheckReasons: Catalogue {
         "check-make-room",
         "df -h {folder}, and free some space there"
     )
-    package let diskLow = Sentence<String, String>(
-        "check-disk-scarce",
-        "{room} free in {folder}"
-    )
+    package let diskLow = Sentence<String, String>("check-disk-scarce", "{room} free in {folder}")
     package let plainHTTP = PlainSentence("check-plain-http", "the member serves plain HTTP")
     package let makeAuthority = PlainSentence(
         "check-make-authority",
@@ -309,10 +306,7 @@ package final class CheckReasons: Catalogue {
         "the member has no TLS certificate yet"
     )
     package let expired = Sentence<String, Instant>("check-ran-out", "{what} expired at {end}")
-    package let expiresSoon = Sentence<String, Instant>(
-        "check-runs-out",
-        "{what} expires at {end}"
-    )
+    package let expiresSoon = Sentence<String, Instant>("check-runs-out", "{what} expires at {end}")
     package let storeFailed = Sentence<String>("check-store-failed", "{error}")
     package let seeStore = PlainSentence(
         "check-see-store",

@@ -36,11 +36,7 @@ extension CheckResult {
     private static func clock(isSynchronized: Bool) -> Self {
         isSynchronized
             ? .ok(.clock, "its clock is synchronized")
-            : .warn(
-                .clock,
-                Reasons.checks.noTimeService(),
-                fix: "apt install systemd-timesyncd"
-            )
+            : .warn(.clock, Reasons.checks.noTimeService(), fix: "apt install systemd-timesyncd")
     }
 
     /// Checks the time zone data, whose `release` is a version such as `2024b`.
@@ -72,11 +68,7 @@ extension CheckResult {
     package static func certificates(_ manager: CertificateManager?, at now: Instant) -> [Self] {
         guard let manager else {
             return [
-                .warn(
-                    .certificate,
-                    Reasons.checks.plainHTTP(),
-                    fix: Reasons.checks.makeAuthority()
-                )
+                .warn(.certificate, Reasons.checks.plainHTTP(), fix: Reasons.checks.makeAuthority())
             ]
         }
         let fix =

@@ -64,11 +64,7 @@ package struct CheckResult: Equatable, Sendable {
     func failure(foundBy me: NodeName) -> FailedCheck? {
         guard status == .fail else { return nil }
         let advice = Reasons.checks.toFix((Self.isInImage ? forImage : self).remedy)
-        return FailedCheck(
-            of: subject ?? me,
-            check: check,
-            reason: reason.adding(note: advice)
-        )
+        return FailedCheck(of: subject ?? me, check: check, reason: reason.adding(note: advice))
     }
 
     /// Whether this program runs in one of Rota's container images.

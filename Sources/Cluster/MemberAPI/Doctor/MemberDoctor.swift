@@ -30,11 +30,7 @@ package struct MemberDoctor: Sendable {
     private let monitor: ActivityMonitor
     private let client: MemberClient
 
-    package init(
-        _ settings: MemberSettings,
-        _ services: MemberServices,
-        client: MemberClient
-    ) {
+    package init(_ settings: MemberSettings, _ services: MemberServices, client: MemberClient) {
         self.settings = settings
         store = services.store
         gossip = services.gossip

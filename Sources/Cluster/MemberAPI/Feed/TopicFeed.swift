@@ -71,10 +71,7 @@ package struct TopicFeed: Sendable {
     }
 
     /// Returns the client's start position, after checking that its run events are still kept.
-    private func start(
-        _ since: FeedPosition?,
-        _ topics: FeedTopics
-    ) async throws -> FeedPosition {
+    private func start(_ since: FeedPosition?, _ topics: FeedTopics) async throws -> FeedPosition {
         var start = since ?? FeedPosition(list: .zero)
         guard topics.hasEvents else {
             (start.runs, start.delivered) = (nil, 0)

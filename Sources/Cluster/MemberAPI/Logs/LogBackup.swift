@@ -16,11 +16,7 @@ package struct LogBackup: Sendable {
     /// Finds the log of `run`, to read all of it, or the `rest` that an earlier reader left.
     ///
     /// - Throws: `notFound` if its node no longer keeps it; otherwise why no node was reachable.
-    package init(
-        of run: RunRecord,
-        rest: Range<Int64>? = nil,
-        _ origin: LogProxy
-    ) async throws {
+    package init(of run: RunRecord, rest: Range<Int64>? = nil, _ origin: LogProxy) async throws {
         // A dead node may have had thousands of runs.
         let (remote, page) = try await origin.locator.find(run, asksAbsentNode: false)
         self.run = run

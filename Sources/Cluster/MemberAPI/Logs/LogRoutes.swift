@@ -18,9 +18,7 @@ package struct LogRoutes: Sendable {
         ]
     }
 
-    private func log(
-        _ request: APIRequest<RunID, LogQuery, Nothing>
-    ) async throws -> HTTPResponse {
+    private func log(_ request: APIRequest<RunID, LogQuery, Nothing>) async throws -> HTTPResponse {
         let run = try await proxy.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
         let (remote, page) = try await proxy.locator.find(run)

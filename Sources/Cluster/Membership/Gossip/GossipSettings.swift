@@ -122,10 +122,7 @@ package struct GossipSettings: Sendable {
         return errors
     }
 
-    private static func errors(
-        ofAdvertised text: String,
-        bound bind: SocketAddress
-    ) -> [String] {
+    private static func errors(ofAdvertised text: String, bound bind: SocketAddress) -> [String] {
         guard let address = SocketAddress(text), !address.isWildcard else {
             return [
                 "advertised address: '\(text)' is not an address that other members can connect to"

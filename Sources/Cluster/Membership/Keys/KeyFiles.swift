@@ -10,10 +10,7 @@ package enum KeyFiles {
     /// harmless because the member's own copy is newer.
     ///
     /// - Throws: ``KeyRingError/otherCluster(theirs:ours:)`` if they belong to different clusters.
-    package static func ring(
-        given: KeyRing,
-        folder: String
-    ) throws(KeyRingError) -> KeyRing {
+    package static func ring(given: KeyRing, folder: String) throws(KeyRingError) -> KeyRing {
         let path = ringPath(in: folder)
         guard FileStore.exists(path) else { return given }
         let bytes = try KeyRingError.reading { try FileStore.read(path, limit: KeyRing.fileLimit) }

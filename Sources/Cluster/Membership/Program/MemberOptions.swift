@@ -192,10 +192,7 @@ package struct MemberOptions: Sendable {
     ///
     /// Releases up to 0.1.0 removed whitespace from the value. This throws if an SQLite database
     /// exists only at the path without whitespace, to avoid starting with an empty store.
-    package static func setting(
-        _ option: String,
-        in path: String
-    ) throws(MemberError) -> String {
+    package static func setting(_ option: String, in path: String) throws(MemberError) -> String {
         let text = try MemberError.blaming("\(option) \(path)") {
             try TextFileDecoder.oneLine(try FileStore.read(path, limit: 4_096))
         }

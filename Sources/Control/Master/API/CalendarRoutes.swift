@@ -71,10 +71,7 @@ struct CalendarRoutes: RouteGroup {
         }
     }
 
-    private func view(
-        _ record: ObjectRecord,
-        _ filter: AppFilter
-    ) async throws -> CalendarView {
+    private func view(_ record: ObjectRecord, _ filter: AppFilter) async throws -> CalendarView {
         var view = CalendarView(record)
         let users = try await master.calendars.jobs(using: record.key)
         view.status = CalendarView.Status(usedBy: users.map(\.name).filter(filter.admits))

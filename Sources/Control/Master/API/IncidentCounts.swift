@@ -14,11 +14,7 @@ struct IncidentCounts: Sendable {
     /// Counts for `tenant`, or for all tenants if it is `nil`.
     ///
     /// - Throws: If the store does not respond.
-    init(
-        _ master: MasterContext,
-        of tenant: String?,
-        within filter: AppFilter
-    ) async throws {
+    init(_ master: MasterContext, of tenant: String?, within filter: AppFilter) async throws {
         deliveries = try await master.operations.deliveries.counts(in: tenant).filter {
             filter.admits($0.key.name)
         }

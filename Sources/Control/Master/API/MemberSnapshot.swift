@@ -43,12 +43,7 @@ struct MemberSnapshot: Sendable {
         clocks = ClockSnapshot(master)
         keysSeen = master.gossip.keysSeen
         let secrets = await ifAvailable {
-            try await master.replica.records(
-                kind: .secret,
-                tenant: nil,
-                after: nil,
-                limit: 1
-            )
+            try await master.replica.records(kind: .secret, tenant: nil, after: nil, limit: 1)
         }
         hasSecrets = secrets?.isEmpty == false
         var draining: [NodeName: Instant?] = [:]

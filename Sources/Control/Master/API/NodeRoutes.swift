@@ -45,10 +45,7 @@ struct NodeRoutes: RouteGroup {
         }
     }
 
-    private func setHold(
-        reason: String?,
-        as caller: Caller
-    ) async throws -> Reply<HoldView> {
+    private func setHold(reason: String?, as caller: Caller) async throws -> Reply<HoldView> {
         var view = HoldView()
         view.isHeld = reason != nil
         view.revision = try await operations.holds.set(reason: reason, as: caller)

@@ -83,10 +83,7 @@ extension MasterContext {
     }
 
     /// The views of `starts`, each with what it waits for.
-    func views(
-        of starts: [PendingStart],
-        for caller: Caller?
-    ) async throws -> [TriggerView] {
+    func views(of starts: [PendingStart], for caller: Caller?) async throws -> [TriggerView] {
         let waits = try await waitReader(for: caller).waits(of: starts.map(\.key.job))
         return starts.map { start in
             let reason = waits[start.key.job]?.diagnosis(of: .start(start)).reason

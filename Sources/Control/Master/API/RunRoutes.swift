@@ -99,10 +99,7 @@ struct RunRoutes: RouteGroup {
     }
 
     /// The setting that pruned the job's older runs, such as `keep.runs=100`; `nil` if none were.
-    private func pruningSetting(
-        _ record: ObjectRecord,
-        isFiltered: Bool
-    ) async throws -> String? {
+    private func pruningSetting(_ record: ObjectRecord, isFiltered: Bool) async throws -> String? {
         guard !record.isDeleted, let keep = record.validJob?.spec.keep else {
             return nil
         }
@@ -124,9 +121,7 @@ struct RunRoutes: RouteGroup {
     }
 
     /// Returns the run, with its progress and results if the holder of its log responds in time.
-    private func show(
-        _ request: APIRequest<RunID, Nothing, Nothing>
-    ) async throws -> RunView {
+    private func show(_ request: APIRequest<RunID, Nothing, Nothing>) async throws -> RunView {
         let run = try await master.logs.run(of: request.call)
         async let pendingFacts = master.logs.facts(of: run)
         var view = try await view(of: run)

@@ -72,10 +72,7 @@ struct ScheduleRoutes: RouteGroup {
     }
 
     /// Resolves `use` to a calendar rule, and throws if one of its calendars is missing.
-    private func calendar(
-        _ use: CalendarUse?,
-        tenant: String
-    ) async throws -> CalendarRule? {
+    private func calendar(_ use: CalendarUse?, tenant: String) async throws -> CalendarRule? {
         guard let use else { return nil }
         let found = try await master.editor.calendars(use, tenant: tenant)
         if let missing = use.names.first(where: { found[$0] == nil }) {

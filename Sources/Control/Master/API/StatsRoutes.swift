@@ -90,10 +90,7 @@ struct StatsRoutes: RouteGroup {
     }
 
     /// The totals of an app's jobs: of each job for one day, or of them all for each of several.
-    private func totalsOfApp(
-        _ query: StatsQuery,
-        _ call: Call
-    ) async throws -> TotalsListing {
+    private func totalsOfApp(_ query: StatsQuery, _ call: Call) async throws -> TotalsListing {
         func jobs(on day: CivilDate) async throws -> [(name: String, totals: RunTotals)] {
             let prefix = RunTotals.key(on: day, tenant: call.tenant, job: "")
             return try await master.store.ledger(under: prefix + (call.filter.app ?? ""))

@@ -26,11 +26,7 @@ enum FleetChecks {
         ].compactMap(\.self)
         if liveNodes.isEmpty, present.aliveNodes.isEmpty {
             results.append(
-                .fail(
-                    .members,
-                    Reasons.checks.noNode(),
-                    fix: Reasons.checks.addNode()
-                )
+                .fail(.members, Reasons.checks.noNode(), fix: Reasons.checks.addNode())
             )
         }
         return results + missingFromGossip(liveNodes, among: members)

@@ -59,10 +59,7 @@ struct HostAdmission {
     }
 
     /// Throws unless `ticket` allows `request`; returns its join token, if it has one.
-    private func verify(
-        _ ticket: Ticket,
-        for request: JoinRequest
-    ) async throws -> JoinTokenView? {
+    private func verify(_ ticket: Ticket, for request: JoinRequest) async throws -> JoinTokenView? {
         let now = master.clock.now
         guard case .joinToken(let name) = ticket.kind else {
             try Self.refusingOnError {
@@ -97,9 +94,7 @@ struct HostAdmission {
     }
 
     /// Runs `check`, and converts any error to a refusal of the join request.
-    private static func refusingOnError<Result>(
-        _ check: () throws -> Result
-    ) throws -> Result {
+    private static func refusingOnError<Result>(_ check: () throws -> Result) throws -> Result {
         do { return try check() } catch {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }

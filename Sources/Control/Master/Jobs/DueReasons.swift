@@ -16,10 +16,7 @@ package final class DueReasons: Catalogue {
     package let byTimers = PlainSentence("by-timers", "by timers")
     package let byWebhook = PlainSentence("by-webhook", "by its webhook")
     package let manualOnly = PlainSentence("only-by-hand", "manual only")
-    package let dueUnknown = Sentence<Reason>(
-        "due-unknown",
-        "unknown: this master {lack}"
-    )
+    package let dueUnknown = Sentence<Reason>("due-unknown", "unknown: this master {lack}")
     package let notDueWithoutCalendar = Sentence<[String]>(
         "not-due-without-calendar",
         "not due: the calendar {calendars/ or } is missing"

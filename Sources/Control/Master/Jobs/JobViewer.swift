@@ -120,10 +120,7 @@ struct JobViewer {
     }
 
     /// Builds a job's status from its `runs`, which must be newest first.
-    private func status(
-        ofRuns runs: [RunRecord],
-        lost: Set<RunID>
-    ) async throws -> JobView.Status {
+    private func status(ofRuns runs: [RunRecord], lost: Set<RunID>) async throws -> JobView.Status {
         let views = runs.prefix(max(1, runCount)).map { RunView($0, isLost: lost.contains($0.id)) }
         var status = JobView.Status()
         status.openRuns = runs.count(where: \.state.isOpen)

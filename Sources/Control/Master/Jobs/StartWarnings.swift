@@ -89,9 +89,7 @@ extension MasterContext {
             let (job, now) = (try JobDocument.decodeBody(record.body), clock.now)
             guard job.eras.contains(where: { $0.rules.jitter > .zero }),
                 let withdrawn = try await operations.backfills.timeline(of: record, job)
-                    .withdrawnStart(
-                        scheduledBy: now
-                    ),
+                    .withdrawnStart(scheduledBy: now),
                 // Warn only in response to the edit that removed the run.
                 withdrawn.editedAt == job.eras.last?.until,
                 withdrawn.editedAt.duration(to: now) < Self.editResponseTime

@@ -62,10 +62,7 @@ struct AgendaRoutes: RouteGroup {
     }
 
     /// The part of the requested time range that is still in the future.
-    private static func span(
-        of query: AgendaQuery,
-        at now: Instant
-    ) throws -> Range<Instant> {
+    private static func span(of query: AgendaQuery, at now: Instant) throws -> Range<Instant> {
         let start = query.from ?? now
         let end = query.to ?? start + .seconds(86_400)
         guard start <= end else { throw Problem.reversedRange(from: start, to: end) }

@@ -152,10 +152,7 @@ struct HistoryRoutes: RouteGroup {
     }
 
     /// Adds the runs that decide the outcome to a `sample` of the runs of one scheduled time.
-    private func completing(
-        _ sample: [RunRecord],
-        of key: RunKey
-    ) async throws -> [RunRecord] {
+    private func completing(_ sample: [RunRecord], of key: RunKey) async throws -> [RunRecord] {
         let time = key.scheduledTime
         var filter = RunFilter.matching(job: key.job, from: time, through: time)
         filter.isForDisplay = true
@@ -202,10 +199,7 @@ struct HistoryRoutes: RouteGroup {
     }
 
     /// The job's retained versions, whose number is limited, as `caller` may see them.
-    private func versions(
-        of name: String,
-        as caller: Caller
-    ) async throws -> [JobVersionView] {
+    private func versions(of name: String, as caller: Caller) async throws -> [JobVersionView] {
         var found: [JobVersionView] = []
         while true {
             let before = found.last?.head.version ?? .max

@@ -17,9 +17,7 @@ struct WhyRoutes: RouteGroup {
 
     var routes: [Route] { Route(Endpoints.why, .role(.reader), why) }
 
-    private func why(
-        _ request: APIRequest<String, WhyQuery, Nothing>
-    ) async throws -> VerdictView {
+    private func why(_ request: APIRequest<String, WhyQuery, Nothing>) async throws -> VerdictView {
         let (record, job) = try await find(request.path, as: caller(request))
         let now = master.clock.now
         let first = try await firstJob(of: record, job)
@@ -221,9 +219,7 @@ struct WhyRoutes: RouteGroup {
         }
         facts.timerFailures = try await master.store.timerFailures(of: record.uid)
         facts.timerRetry = try await master.store.oldestRetriedTimers(of: [record.uid])[record.uid]?
-            .retryReason(
-                in: record.key.name
-            )
+            .retryReason(in: record.key.name)
     }
 
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws {
@@ -262,10 +258,7 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// Adds the stored runs and skip of the time `facts.at`, and the nodes that may run the job.
-    private func addRecords(
-        of record: ObjectRecord,
-        to facts: inout WhyFacts
-    ) async throws {
+    private func addRecords(of record: ObjectRecord, to facts: inout WhyFacts) async throws {
         let at = facts.at
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
@@ -290,11 +283,7 @@ struct WhyRoutes: RouteGroup {
     /// The skipped range that contains `time` and ends soonest.
     ///
     /// With `isNeeded`, nothing else explains the time, so all later skips are searched if need be.
-    private func skip(
-        of job: UID,
-        at time: Instant,
-        isNeeded: Bool
-    ) async throws -> SkipRange? {
+    private func skip(of job: UID, at time: Instant, isNeeded: Bool) async throws -> SkipRange? {
         let found = try await skips(of: job, covering: time)
         guard found.skips.isEmpty, isNeeded, !found.isComplete else { return found.skips.first }
         return try await master.store.skips(of: job, from: time, through: time, limit: 1).first
@@ -320,21 +309,14 @@ struct WhyRoutes: RouteGroup {
         return (next.filter { $0.covers(time) }, isComplete)
     }
 
-    private func runs(
-        _ job: UID,
-        in range: ClosedRange<Instant>
-    ) async throws -> [RunRecord] {
+    private func runs(_ job: UID, in range: ClosedRange<Instant>) async throws -> [RunRecord] {
         var filter = RunFilter.matching(job: job, from: range.lowerBound, through: range.upperBound)
         filter.isForDisplay = true
         return try await master.store.runs(filter)
     }
 
     /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
-    func newerRuns(
-        _ job: UID,
-        than time: Instant,
-        _ kept: Int
-    ) async throws -> Int? {
+    func newerRuns(_ job: UID, than time: Instant, _ kept: Int) async throws -> Int? {
         var filter = RunFilter.matching(job: job, from: time + .milliseconds(1))
         filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)

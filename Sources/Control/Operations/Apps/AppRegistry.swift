@@ -73,10 +73,7 @@ package struct AppRegistry: OperationService {
     }
 
     /// The executors of one app or of all, by app and address.
-    package func executors(
-        of app: String? = nil,
-        in tenant: String
-    ) async throws -> [Executor] {
+    package func executors(of app: String? = nil, in tenant: String) async throws -> [Executor] {
         let drained = try await drained(in: tenant)
         let prefix = LedgerKind.executor.key(app.map { $0 + " " } ?? "", in: tenant)
         var all = try await ledger.values(under: prefix).compactMap { _, entry -> Executor? in

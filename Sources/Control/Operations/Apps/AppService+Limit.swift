@@ -48,9 +48,7 @@ extension AppService {
             let job = ObjectKey(tenant: tenant, kind: .job, name: name)
             if try await editor.current(job) != nil { return false }
         }
-        try await ledger.post(
-            keys.flatMap { LedgerWrite.replace($0, found[$0], by: nil) }
-        )
+        try await ledger.post(keys.flatMap { LedgerWrite.replace($0, found[$0], by: nil) })
         return true
     }
 }

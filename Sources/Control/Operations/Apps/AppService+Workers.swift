@@ -66,11 +66,7 @@ extension AppService {
     /// Drains or undrains the workers and executors on `host`, which may also name one of them.
     ///
     /// - Throws: If asked to undrain a host that is not drained.
-    package func setDrained(
-        _ isDrained: Bool,
-        host: String,
-        as caller: Caller
-    ) async throws {
+    package func setDrained(_ isDrained: Bool, host: String, as caller: Caller) async throws {
         try caller.require(.pauseJob)
         try caller.requireWholeTenant()
         guard Self.isValid(workerName: host) else { throw Problems.apps.workerNameInvalid() }

@@ -145,20 +145,14 @@ extension Editor {
     /// Reads the job `key`, or else the job that had this name until its app's code renamed it.
     ///
     /// Only the renames of `app` count; if that is `nil`, those of all apps of the tenant do.
-    package func record(
-        _ key: ObjectKey,
-        orRenamedBy app: String?
-    ) async throws -> ObjectRecord {
+    package func record(_ key: ObjectKey, orRenamedBy app: String?) async throws -> ObjectRecord {
         if let record = try await current(key) { return record }
         if let renamed = try await job(formerly: key, of: app) { return renamed }
         return try await record(key)
     }
 
     /// The job that was named `key` until the code of `app`, or of any app, renamed it.
-    package func job(
-        formerly key: ObjectKey,
-        of app: String?
-    ) async throws -> ObjectRecord? {
+    package func job(formerly key: ObjectKey, of app: String?) async throws -> ObjectRecord? {
         let renames = try await codeRenames(in: key.tenant, of: app)
         return try await Self.job(formerly: key, among: renames) { try await current($0) }
     }

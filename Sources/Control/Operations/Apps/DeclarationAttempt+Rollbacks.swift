@@ -41,11 +41,7 @@ extension DeclarationAttempt {
     }
 
     /// Applies `spec` to one job, leaving the app's build as it is; returns whether it has changed.
-    private func replace(
-        _ entry: Value,
-        of name: String,
-        by spec: Value
-    ) async throws -> Bool {
+    private func replace(_ entry: Value, of name: String, by spec: Value) async throws -> Bool {
         var next = try await AppState(of: AppName(code.app, in: caller.tenant), in: editor.ledger)
         guard next.jobs[name] == entry else { throw Problem.concurrentChange }
         var plan = await newPlan(for: [name: entry])

@@ -178,11 +178,7 @@ struct DeclarationAttempt {
     /// Commits `edits` together with the app's `next` state.
     ///
     /// `endsIncident` also clears the count of refused declarations, on which alerts are based.
-    func commit(
-        _ edits: [ObjectEdit],
-        _ next: AppState,
-        endsIncident: Bool
-    ) async throws {
+    func commit(_ edits: [ObjectEdit], _ next: AppState, endsIncident: Bool) async throws {
         let refusals = RefusedRequests.Source.declaration.key(of: code.app, in: caller.tenant)
         let writes = next.writes + (endsIncident ? [.remove(refusals)] : [])
         if !edits.isEmpty {

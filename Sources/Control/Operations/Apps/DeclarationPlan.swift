@@ -42,10 +42,7 @@ struct DeclarationPlan {
     /// declared.
     ///
     /// `named` has the jobs that any process of the app still declares, which are not paused.
-    mutating func planEdits(
-        _ specs: [String: Value],
-        sparing named: Set<String>
-    ) async throws {
+    mutating func planEdits(_ specs: [String: Value], sparing named: Set<String>) async throws {
         let names = Set(specs.keys).union(jobs.keys).sorted()
         var present: [String: StoredJob] = [:]
         var unreadable: [String: Problem] = [:]
@@ -95,10 +92,7 @@ struct DeclarationPlan {
     }
 
     /// Plans to merge `spec` into an existing job, keeping users' changes, or to pause it if `nil`.
-    private mutating func planChange(
-        of stored: StoredJob,
-        to spec: DeclaredSpec?
-    ) async throws {
+    private mutating func planChange(of stored: StoredJob, to spec: DeclaredSpec?) async throws {
         let (record, job) = stored
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
@@ -137,9 +131,7 @@ struct DeclarationPlan {
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.setting(.undeclared(by: app), to: false, at: moment)
             jobs[name] = spec.entry
-            results.append(
-                Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
-            )
+            results.append(Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept))
         } else if jobs[name]?["dropped"] == nil {
             changed = job.setting(.undeclared(by: app), to: true, at: moment)
             jobs[name] = jobs[name]?.with(["dropped": true])

@@ -44,11 +44,7 @@ extension AppRegistry {
     }
 
     /// Replaces the group of `app`; `nil` deletes the group and its number.
-    package func save(
-        _ group: ExecutorGroup?,
-        of app: String,
-        as caller: Caller
-    ) async throws {
+    package func save(_ group: ExecutorGroup?, of app: String, as caller: Caller) async throws {
         try caller.require(.editJob)
         let key = LedgerKind.savedGroup.key(app, in: caller.tenant)
         let others = try await groups(in: caller.tenant).filter { $0.key != app }

@@ -74,9 +74,7 @@ package struct ForeignJobService: OperationService {
     }
 
     /// The original document of each job, with the spec that was converted from it.
-    package func originals(
-        of jobs: [ObjectKey]
-    ) async throws -> [(document: Value, spec: Value)?] {
+    package func originals(of jobs: [ObjectKey]) async throws -> [(document: Value, spec: Value)?] {
         let found = try await editor.originals(of: jobs)
         return jobs.map {
             found[Editor.originKey($0)].map { ($0["document"] ?? [:], $0["spec"] ?? [:]) }
@@ -123,10 +121,7 @@ package struct ForeignJobService: OperationService {
         return try await manifests.apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
     }
 
-    private func removalOfPassword(
-        of job: String,
-        as caller: Caller
-    ) async throws -> [ObjectEdit] {
+    private func removalOfPassword(of job: String, as caller: Caller) async throws -> [ObjectEdit] {
         let key = caller.key(.secret, URLSecret.name(of: job))
         return try await editor.current(key).map { [Editor.delete($0, expecting: .any)] } ?? []
     }

@@ -23,10 +23,7 @@ package enum ObjectExpectation: Equatable, Sendable {
     /// of a change that it has already made.
     ///
     /// - Throws: ``Problem/lacking(_:)`` if the object must exist and does not.
-    package func edit(
-        of key: ObjectKey,
-        on present: ObjectRecord?
-    ) throws -> EditExpectation? {
+    package func edit(of key: ObjectKey, on present: ObjectRecord?) throws -> EditExpectation? {
         switch self {
         case .anything: return nil
         case .absent: return .absent

@@ -81,11 +81,7 @@ package struct Restore: OperationService {
         }
     }
 
-    private func commit(
-        _ edit: ObjectEdit,
-        auditing action: String,
-        _ id: String
-    ) async throws {
+    private func commit(_ edit: ObjectEdit, auditing action: String, _ id: String) async throws {
         let entry = AuditEntry(action, id, by: caller.source, at: clock.now)
         _ = try await editor.commit([edit], as: caller, posting: [.audit(entry)])
     }
@@ -162,9 +158,7 @@ package struct Restore: OperationService {
     /// `objects` without the tombstones of removed tenants.
     ///
     /// If restored, those would be newer than the removal, and seem to belong to the next tenant.
-    private func withoutRemovedTenants(
-        _ objects: [SavedObject]
-    ) async throws -> [SavedObject] {
+    private func withoutRemovedTenants(_ objects: [SavedObject]) async throws -> [SavedObject] {
         var removals: [String: TenantRemoval] = [:]
         for tenant in Set(objects.map(\.record).filter(\.isDeleted).map(\.key.tenant)) {
             removals[tenant] = try await editor.tenancy.removal(of: tenant)

@@ -40,10 +40,7 @@ package actor CalendarCache {
     }
 
     /// The calendars of a job's present and past schedules, by name.
-    package func all(
-        of job: Job,
-        in tenant: String
-    ) async throws -> [String: DatedCalendar] {
+    package func all(of job: Job, in tenant: String) async throws -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
         for use in Set(job.periods.compactMap(\.rules.calendar)) {
             found.merge(try await all(of: use, in: tenant)) { $1 }
@@ -54,9 +51,7 @@ package actor CalendarCache {
     /// The jobs that use the calendar, in name order.
     ///
     /// - Complexity: O(jobs of the tenant); only jobs that use some calendar are decoded.
-    package func jobs(
-        using key: ObjectKey
-    ) async throws -> [(name: String, use: CalendarUse)] {
+    package func jobs(using key: ObjectKey) async throws -> [(name: String, use: CalendarUse)] {
         var users: [(name: String, use: CalendarUse)] = []
         try await replica.forEach(.job, in: key.tenant) { record in
             // An unreadable job may still name the calendar that it uses.

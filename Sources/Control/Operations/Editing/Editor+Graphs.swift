@@ -61,11 +61,7 @@ extension Editor {
     }
 
     /// Refuses `what` in the object `name` while a member lacks `feature`.
-    func requireSupport(
-        for feature: ClusterFeature,
-        _ what: String,
-        of name: String
-    ) throws {
+    func requireSupport(for feature: ClusterFeature, _ what: String, of name: String) throws {
         let old = fleet.lacking(feature)
         guard old.isEmpty else { throw Problems.edits.releaseLacksFeature(name, what, old, "read") }
     }
@@ -75,10 +71,7 @@ extension Editor {
     ///
     /// Returns `edits` with the new links, followed by an edit for every other job whose links
     /// change.
-    private func link(
-        _ edits: [ObjectEdit],
-        in tenant: String
-    ) async throws -> [Replacement] {
+    private func link(_ edits: [ObjectEdit], in tenant: String) async throws -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
         let own = linked.filter { $0.edit.key.kind == .job }.map {

@@ -26,12 +26,7 @@ extension Editor {
             for name in named where specs[name] == nil {
                 specs[name] = try await current(caller.job(name))?.jobSpec
             }
-            try scope.requireAllowed(
-                from: old,
-                to: spec,
-                of: edit.key.name,
-                after: specs
-            )
+            try scope.requireAllowed(from: old, to: spec, of: edit.key.name, after: specs)
         }
     }
 

@@ -155,10 +155,7 @@ package struct Editor: Sendable {
     }
 
     /// Computes the result of `edits` as a dry run.
-    private func plan(
-        _ edits: [ObjectEdit],
-        author: String
-    ) async throws -> ChangeBatch {
+    private func plan(_ edits: [ObjectEdit], author: String) async throws -> ChangeBatch {
         let position = await replica.position()
         let commitInfo = CommitInfo(revision: position.revision, at: clock.now, author: author)
         var records: [ObjectRecord] = []

@@ -26,10 +26,7 @@ struct FormerVersions {
     /// be read only in ascending order, so this steps down through the version numbers.
     ///
     /// - Complexity: O(versions returned), unless numbers are missing.
-    func newest(
-        before end: Int64,
-        limit: Int
-    ) async throws -> (documents: [Value], isAll: Bool) {
+    func newest(before end: Int64, limit: Int) async throws -> (documents: [Value], isAll: Bool) {
         guard let oldest = try await read(range(from: 0, before: end), 1).first.map(number) else {
             return ([], true)
         }
@@ -63,10 +60,7 @@ struct FormerVersions {
         }
     }
 
-    private func forEachEntry(
-        before end: Int64,
-        _ visit: (LedgerEntry) -> Void
-    ) async throws {
+    private func forEachEntry(before end: Int64, _ visit: (LedgerEntry) -> Void) async throws {
         var range = range(from: 0, before: end)
         while true {
             let entries = try await read(range, EditTrail.versionsAtOnce)

@@ -94,10 +94,7 @@ struct ManifestReader {
         throw Problem(isVersionConflict ? .changed : .fieldInvalid, reason, errors: errors)
     }
 
-    private mutating func step(
-        _ item: Value,
-        at pointer: String
-    ) async throws -> ManifestStep {
+    private mutating func step(_ item: Value, at pointer: String) async throws -> ManifestStep {
         let manifest = try Manifest(item, for: caller.tenant, from: moment, at: pointer)
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             let zones = editor.zones
@@ -196,9 +193,7 @@ struct ManifestReader {
         return ScheduleView(schedule, of: job, at: moment, startingAfter: start)
     }
 
-    private mutating func calendarStep(
-        _ target: ManifestTarget
-    ) async throws -> ManifestStep {
+    private mutating func calendarStep(_ target: ManifestTarget) async throws -> ManifestStep {
         let (key, present, pointer) = (target.key, target.present, target.pointer)
         let spec = try Editor.calendarSpec(target.spec, at: pointer)
         specs.givenCalendars[key.name] = spec
@@ -215,10 +210,7 @@ struct ManifestReader {
     }
 
     /// The step for an object that consists only of its spec.
-    private func plainStep(
-        _ kind: ManifestKind,
-        _ target: ManifestTarget
-    ) throws -> ManifestStep {
+    private func plainStep(_ kind: ManifestKind, _ target: ManifestTarget) throws -> ManifestStep {
         let (key, present) = (target.key, target.present)
         let checked = try kind.checked(target.spec, zones: editor.zones, at: target.pointer)
         let vault = editor.fleet.vault

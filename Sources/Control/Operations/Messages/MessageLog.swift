@@ -67,10 +67,7 @@ package struct MessageLog: Sendable {
     }
 
     /// The stored messages among `ids`, in the same order.
-    package func messages(
-        _ ids: [String],
-        withDocuments: Bool = false
-    ) async throws -> [Message] {
+    package func messages(_ ids: [String], withDocuments: Bool = false) async throws -> [Message] {
         var found: [Message] = []
         for part in ids.slices(ofAtMost: withDocuments ? 10 : 100) {
             let values = try await ledger.values(
@@ -86,10 +83,7 @@ package struct MessageLog: Sendable {
     }
 
     /// Returns once every one of `ids` is sent or given up, or after about `limit`.
-    package func wait(
-        for ids: [String],
-        limit: Duration = .seconds(Int32.max)
-    ) async throws {
+    package func wait(for ids: [String], limit: Duration = .seconds(Int32.max)) async throws {
         var (rest, waited) = (ids[...], Duration.zero)
         while !rest.isEmpty, waited < limit, !Task.isCancelled {
             let polled = try await messages(Array(rest.prefix(Self.polledAtOnce)))
@@ -158,11 +152,7 @@ package struct MessageLog: Sendable {
     }
 
     /// Records a provider's delivery status, ignoring intermediate ones, which may arrive late.
-    package func record(
-        receipt status: String,
-        of id: String,
-        at now: Instant
-    ) async throws {
+    package func record(receipt status: String, of id: String, at now: Instant) async throws {
         let intermediate = ["queued", "sending", "sent", "initiated", "ringing", "in-progress"]
         guard !intermediate.contains(status), let message = try await messages([id]).first
         else { return }

@@ -64,11 +64,7 @@ package struct MessageService: OperationService {
     ///
     /// - Throws: If the message is still being sent, its text or channel is gone, or it is an alert
     ///   to a tool that tracks incidents.
-    package func resend(
-        _ id: String,
-        key: String?,
-        as caller: Caller
-    ) async throws -> String {
+    package func resend(_ id: String, key: String?, as caller: Caller) async throws -> String {
         try caller.require(.sendMessage)
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messageLog.messages([id], withDocuments: true).first,

@@ -117,10 +117,7 @@ package struct RejectionService: OperationService {
     /// The refused requests of `job` and its `app` since the job was created.
     ///
     /// A declaration in which only the app's other jobs are refused is left out.
-    package func refusals(
-        of job: ObjectRecord,
-        app: String?
-    ) async throws -> [RefusedRequests] {
+    package func refusals(of job: ObjectRecord, app: String?) async throws -> [RefusedRequests] {
         let keys = RefusedRequests.Source.allCases.compactMap { source in
             let subject = source == .declaration ? app : job.key.name
             return subject.map { source.key(of: $0, in: job.key.tenant) }

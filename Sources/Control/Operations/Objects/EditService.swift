@@ -28,10 +28,7 @@ package struct EditService: OperationService {
         return try await editor.update(all: updates, as: caller, intent)
     }
 
-    private func update(
-        _ item: EditsRequest.Item,
-        as caller: Caller
-    ) async throws -> ObjectUpdate {
+    private func update(_ item: EditsRequest.Item, as caller: Caller) async throws -> ObjectUpdate {
         let name = item.name
         if item.kind.known != .job { try caller.requireWholeTenant() }
         try caller.requireOwn(job: name)

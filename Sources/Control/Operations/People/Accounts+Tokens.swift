@@ -146,9 +146,7 @@ extension Accounts {
         }
     }
 
-    private func waiting(
-        _ code: LoginCode
-    ) async throws -> (login: PendingLogin, stored: Value) {
+    private func waiting(_ code: LoginCode) async throws -> (login: PendingLogin, stored: Value) {
         guard let found = try await unexpired(code), found.login.user == nil else {
             throw Problems.people.loginEnded()
         }

@@ -44,10 +44,7 @@ extension Editor {
     }
 
     /// The edit that puts the new names into `after` and the templates of a downstream job.
-    func step(
-        adapting follower: ObjectRecord,
-        to renames: JobRenames
-    ) throws -> ManifestStep {
+    func step(adapting follower: ObjectRecord, to renames: JobRenames) throws -> ManifestStep {
         var job = try Self.decode(follower)
         let old = job.spec
         job.spec.flow.after = renames.rekeyed(old.flow.after)

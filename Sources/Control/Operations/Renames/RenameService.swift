@@ -120,10 +120,7 @@ package struct RenameService: OperationService {
 
     /// Throws if an app's code or another scheduler's client defines `job`, and would undo the
     /// edit.
-    private func requireNoOtherSource(
-        of job: ObjectRecord,
-        than caller: Caller
-    ) async throws {
+    private func requireNoOtherSource(of job: ObjectRecord, than caller: Caller) async throws {
         let name = job.key.name
         // After a rename by code, declarations with the old name still reach the job.
         if caller.role != .worker, let app = job.jobSpec?.task.app {

@@ -43,10 +43,7 @@ extension BackfillService {
     /// Cancels the starts of a backfill that have not begun; those in progress continue.
     ///
     /// - Complexity: One commit for each 500 scheduled times.
-    package func cancelBackfill(
-        _ id: String,
-        as caller: Caller
-    ) async throws -> BackfillProgress {
+    package func cancelBackfill(_ id: String, as caller: Caller) async throws -> BackfillProgress {
         try caller.require(.cancelStarts)
         let record = try await backfill(id, as: caller).record
         let name = record.name.name
@@ -66,9 +63,7 @@ extension BackfillService {
     }
 
     /// `first` and the jobs that run after it for the same scheduled times.
-    func chain(
-        of first: ObjectRecord
-    ) async throws -> [(name: String, uid: UID, job: Job?)] {
+    func chain(of first: ObjectRecord) async throws -> [(name: String, uid: UID, job: Job?)] {
         let job = first.validJob
         guard job?.links.followers.isEmpty == false else {
             return [(first.key.name, first.uid, job)]

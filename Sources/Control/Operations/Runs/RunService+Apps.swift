@@ -33,10 +33,7 @@ extension RunService {
             return try await enqueue(record, job, parameters, as: caller, id)
         } catch {
             if error.problem.isTransient { throw error }
-            let first = try await store.recordedStart(
-                of: id,
-                author: caller.name
-            )
+            let first = try await store.recordedStart(of: id, author: caller.name)
             guard let first else { throw error }
             return first
         }

@@ -72,10 +72,7 @@ extension RunService {
     }
 
     /// Each job's stored progress (its step) for `scheduledTime`, by job name.
-    func steps(
-        in graph: JobGraph,
-        at scheduledTime: Instant
-    ) async throws -> [String: FlowStep] {
+    func steps(in graph: JobGraph, at scheduledTime: Instant) async throws -> [String: FlowStep] {
         let members = graph.members.sorted { $0.key < $1.key }
         let keys = members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
         let steps = zip(members.map(\.key), try await store.steps(of: keys))

@@ -152,10 +152,7 @@ package struct RunService: OperationService {
     ///
     /// - Throws: If no pending start has that id, possibly because it has begun.
     /// - Complexity: One look-up of the store, and one write.
-    package func cancelStart(
-        _ id: String,
-        as caller: Caller
-    ) async throws -> [PendingStart] {
+    package func cancelStart(_ id: String, as caller: Caller) async throws -> [PendingStart] {
         try caller.require(.cancelStarts)
         var found: [PendingStart] = []
         if let number = Int64(id) {

@@ -48,10 +48,7 @@ package struct AuditService: OperationService {
     package let editor: Editor
 
     /// Reads one page, scanning at most 10,000 entries, so even a short page may have a next one.
-    package func list(
-        _ filter: AuditFilter,
-        as caller: Caller
-    ) async throws -> AuditPage {
+    package func list(_ filter: AuditFilter, as caller: Caller) async throws -> AuditPage {
         try caller.require(filter.isForAllTenants ? .governAccess : .readAudit)
         let oldest = filter.from.map { AuditEntry.firstNumber(at: $0 - Self.clockSkew) }
         // Only cluster admins may see the entries of a removed tenant with the same name.

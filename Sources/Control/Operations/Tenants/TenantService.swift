@@ -52,10 +52,7 @@ package struct TenantService: OperationService {
         }
     }
 
-    func changeTenant(
-        as caller: Caller,
-        _ change: (TenantSpec) throws -> TenantSpec
-    ) async throws {
+    func changeTenant(as caller: Caller, _ change: (TenantSpec) throws -> TenantSpec) async throws {
         try await Ledger.retrying {
             let stored = try await ledger.tenant(caller.tenant)
             let new = try change(stored.spec)

@@ -32,10 +32,7 @@ package struct TokenService: OperationService {
     }
 
     /// The tokens that the caller may manage, oldest first, optionally filtered by `tenant`.
-    package func list(
-        of tenant: String? = nil,
-        as caller: Caller
-    ) async throws -> [ObjectRecord] {
+    package func list(of tenant: String? = nil, as caller: Caller) async throws -> [ObjectRecord] {
         try caller.require(.manageTokens)
         try await editor.catchUp()
         var found: [ObjectRecord] = []

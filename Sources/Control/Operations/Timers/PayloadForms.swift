@@ -75,10 +75,7 @@ package struct PayloadForms: OperationService {
     }
 
     /// The writes, for the commit of `steps`, that give the jobs which they save the exact form.
-    func writes(
-        for steps: [Editor.Replacement],
-        by caller: Caller
-    ) async throws -> [LedgerWrite] {
+    func writes(for steps: [Editor.Replacement], by caller: Caller) async throws -> [LedgerWrite] {
         let writes = steps.compactMap { edit, former -> LedgerWrite? in
             let key = Self.key(of: former?.uid ?? edit.uid)
             let old = former?.jobSpec.flatMap { $0.timers == nil ? nil : $0 }

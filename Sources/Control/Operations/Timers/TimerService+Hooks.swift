@@ -46,10 +46,7 @@ extension TimerService {
     ///
     /// - Throws: If the job is missing or has no hook, with the same error for both; if the
     ///   signature is wrong or too old; if the request is unusable, even though it has been kept.
-    package func deliver(
-        _ delivery: HookDelivery,
-        to address: ObjectKey
-    ) async throws -> HookView {
+    package func deliver(_ delivery: HookDelivery, to address: ObjectKey) async throws -> HookView {
         let name = try await timerBatcher.formerNames.presentKey(of: address, editor)
         var progress: Progress?
         let timer: TimerRecord?

@@ -8,11 +8,7 @@ extension WindowService {
     /// Throws if the runs that a window skips could not run after it.
     ///
     /// There may be too many (`starts`), or they may bypass an approval that `caller` may not give.
-    func checkCanCatchUp(
-        of starts: Int,
-        _ job: ObjectRecord,
-        _ caller: Caller
-    ) async throws {
+    func checkCanCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws {
         guard starts <= BackfillOptions.defaultLimit else {
             throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }

@@ -168,9 +168,7 @@ package struct WindowService: OperationService {
     }
 
     /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
-    private func jobs(
-        toPauseBy window: inout MaintenanceWindow
-    ) async throws -> [ObjectRecord] {
+    private func jobs(toPauseBy window: inout MaintenanceWindow) async throws -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
             throw Problem.field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
         }

@@ -38,9 +38,7 @@ extension DkronRequest {
             if let original {
                 let former = DkronJob.document(name, original.spec)
                 let sent = DkronJob.appliedFields(of: original.document, by: original.spec)
-                view = view.with(
-                    (sent.object ?? [:]).filter { view[$0.key] == former[$0.key] }
-                )
+                view = view.with((sent.object ?? [:]).filter { view[$0.key] == former[$0.key] })
             }
             guard isWanted(view) else { continue }
             let ended = try await member.runs(of: record.uid, limit: Self.keptRuns).filter {

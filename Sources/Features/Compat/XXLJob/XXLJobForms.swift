@@ -21,10 +21,7 @@ struct XXLJobForms: Sendable {
     /// The executor jobs of the caller's tenant.
     let jobs: [Entry]
 
-    static func respond(
-        _ call: CompatCall,
-        at member: CompatMember
-    ) async throws -> HTTPResponse {
+    static func respond(_ call: CompatCall, at member: CompatMember) async throws -> HTTPResponse {
         let form = Self.form(of: call.request)
         // The query is part of the form, whose ignored fields each response reports itself.
         call.tracker.markUsed(call.request.query.map(\.name))

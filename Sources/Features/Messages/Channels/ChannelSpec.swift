@@ -221,9 +221,7 @@ extension ChannelSpec: Document {
             .oneOfCases,
             [.keepsEncryptedValues],
             help: "The request's method."
-        ).known(
-            as: "verb"
-        ),
+        ).known(as: "verb"),
         Field(
             "headers",
             \.headers,

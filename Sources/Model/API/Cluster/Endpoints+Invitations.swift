@@ -7,10 +7,7 @@ extension Endpoints {
     /// In a request, asks any member to list the masters' addresses in the same response header.
     package static let mastersHeader = "Rota-Masters"
 
-    package static let authority = text(
-        "/v1/cluster/authority",
-        "Shows the CA certificate"
-    )
+    package static let authority = text("/v1/cluster/authority", "Shows the CA certificate")
     package static let invite = Endpoint<Nothing, Nothing, InvitationRequest, InvitationView>(
         method: .post,
         "/v1/cluster/invitations",

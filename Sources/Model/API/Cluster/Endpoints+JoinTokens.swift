@@ -6,10 +6,7 @@ package import Vocabulary
 extension Endpoints {
     package static let joinTokens = GetEndpoint<
         Nothing, PageQuery, Listing<JoinTokenView, Nothing>
-    >(
-        "/v1/cluster/join-tokens",
-        "Lists join tokens, without their secrets"
-    )
+    >("/v1/cluster/join-tokens", "Lists join tokens, without their secrets")
     package static let createJoinToken = Endpoint<
         Nothing, Nothing, JoinTokenRequest, JoinTokenView
     >(

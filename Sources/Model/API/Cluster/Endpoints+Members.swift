@@ -5,10 +5,7 @@ package import Vocabulary
 
 extension Endpoints {
     package static let health = text("/healthz", "Reports whether the process is alive")
-    package static let readiness = text(
-        "/readyz",
-        "Reports whether the member is ready"
-    )
+    package static let readiness = text("/readyz", "Reports whether the member is ready")
     package static let metrics = GetEndpoint<Nothing, MetricsQuery, Nothing>(
         "/metrics",
         "Returns Prometheus metrics",

@@ -34,18 +34,10 @@ extension Endpoints {
     )
     package static let changeUser = Endpoint<
         String, TokenRevocationQuery, UserChangeRequest, UserView
-    >(
-        method: .patch,
-        "/v1/users/{user}",
-        "Changes a user; null removes a field or a role"
-    )
+    >(method: .patch, "/v1/users/{user}", "Changes a user; null removes a field or a role")
     package static let removeUser = Endpoint<
         String, TokenRevocationQuery, Nothing, RemovedUserView
-    >(
-        method: .delete,
-        "/v1/users/{user}",
-        "Removes a user, and lists the tokens that they created"
-    )
+    >(method: .delete, "/v1/users/{user}", "Removes a user, and lists the tokens that they created")
     package static let linkUser = Endpoint<String, Nothing, Nothing, LinkView>(
         method: .post,
         "/v1/users/{user}:link",
@@ -139,12 +131,7 @@ package struct UserView: PayloadStruct {
                 "The user's identity at the single sign-on provider.",
                 as: .null
             ),
-            .optional(
-                "link",
-                \.link,
-                "A new single-use sign-in link.",
-                as: LinkView.address
-            ),
+            .optional("link", \.link, "A new single-use sign-in link.", as: LinkView.address),
             .optional(
                 "sessions",
                 \.sessions,

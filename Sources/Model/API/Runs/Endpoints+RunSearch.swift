@@ -20,12 +20,7 @@ package struct RunSearchQuery: PayloadStruct {
     package static let table = FieldTable<Self>(
         [
             .always("q", \.text, "The text to look for.", as: "error"),
-            .defaulted(
-                "letters",
-                \.caseMode,
-                "Case sensitivity; `any` ignores case.",
-                as: "any"
-            ),
+            .defaulted("letters", \.caseMode, "Case sensitivity; `any` ignores case.", as: "any"),
         ],
         .fields(of: \.runs)
     )

@@ -54,11 +54,7 @@ package struct AgendaView: PayloadStruct {
             ),
             .always("starts", \.starts, "The number of starts in the range."),
             .always("instants", \.scheduledTimes, "The first 50 scheduled times."),
-            .always(
-                "taken_out",
-                \.suppressedStarts,
-                "The number of starts that pauses suppress."
-            ),
+            .always("taken_out", \.suppressedStarts, "The number of starts that pauses suppress."),
             .always(
                 "usual_ms",
                 \.usualMilliseconds,
@@ -108,10 +104,6 @@ package struct AgendaView: PayloadStruct {
             \.pauses,
             "The pauses that end in the future, except maintenance windows."
         ),
-        .always(
-            "complete",
-            \.isComplete,
-            "False if a time or size limit truncated the result."
-        ),
+        .always("complete", \.isComplete, "False if a time or size limit truncated the result."),
     ])
 }

@@ -150,12 +150,7 @@ extension JobLinks: Document {
     package static let table = FieldTable<Self>([
         Field("after", \.after, uids, help: "The upstream jobs."),
         Field("followers", \.followers, uids, help: "The downstream jobs."),
-        Field(
-            "firsts",
-            \.chainRoots,
-            uids,
-            help: "The first job in each upstream job's chain."
-        ),
+        Field("firsts", \.chainRoots, uids, help: "The first job in each upstream job's chain."),
     ])
 
     /// Decodes links leniently, since only masters write them and a later release may add fields.

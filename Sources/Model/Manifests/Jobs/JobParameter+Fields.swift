@@ -25,13 +25,7 @@ extension JobParameter: Document {
                 """,
             example: "eu"
         ),
-        Field(
-            "choices",
-            \.choices,
-            .choices,
-            help: "The allowed values.",
-            example: ["eu", "us"]
-        ),
+        Field("choices", \.choices, .choices, help: "The allowed values.", example: ["eu", "us"]),
         Field(
             "pattern",
             \.pattern,

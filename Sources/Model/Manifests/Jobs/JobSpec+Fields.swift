@@ -301,9 +301,7 @@ extension JobSpec: Document {
             schedulingTraits,
             help: "Which nodes may run the job."
         )
-        .known(
-            as: "selector"
-        )
+        .known(as: "selector")
         .honored(by: .all, tasks: .all),
         Field(
             "route",

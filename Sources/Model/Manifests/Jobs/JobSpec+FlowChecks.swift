@@ -25,10 +25,7 @@ extension JobSpec {
         guard schedule != nil || isFollower else { return }
         let starts = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
         for name in Set(starts.flatMap(flow.missingParameters)).sorted() {
-            members.report(
-                \.parameters,
-                Reasons.jobs.parameterNeedsDefault(name)
-            )
+            members.report(\.parameters, Reasons.jobs.parameterNeedsDefault(name))
         }
     }
 

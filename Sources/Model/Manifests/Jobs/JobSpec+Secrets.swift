@@ -34,10 +34,7 @@ extension JobSpec {
     static func checkSecrets(_ spec: Self, _ members: MappingMembers<Self>) {
         for name in spec.task.secrets.sorted()
         where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {
-            members.report(
-                \.secrets,
-                Reasons.jobs.secretUndeclared(name, name.lowercased())
-            )
+            members.report(\.secrets, Reasons.jobs.secretUndeclared(name, name.lowercased()))
         }
     }
 }

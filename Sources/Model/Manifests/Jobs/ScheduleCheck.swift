@@ -109,9 +109,7 @@ enum ScheduleCheck {
             // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
             guard schedule.neverFires else { return }
-            location.report(
-                Reasons.jobs.neverDue(Value.string(text).forDisplay)
-            )
+            location.report(Reasons.jobs.neverDue(Value.string(text).forDisplay))
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)

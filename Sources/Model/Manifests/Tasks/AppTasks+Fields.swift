@@ -176,9 +176,7 @@ extension PingTask: Document {
 
     private static func checkUUID(_ uuid: String, at location: DocumentLocation) {
         if uuid == PingUUID.placeholder {
-            location.report(
-                Reasons.tasks.uuidHidden()
-            )
+            location.report(Reasons.tasks.uuidHidden())
         } else if digits(of: uuid) == nil {
             location.reportInvalid(.string(uuid), write: "a UUID, as uuidgen prints it")
         }

@@ -32,9 +32,7 @@ extension Format<String> {
     static func secretTemplate(bytes: Int) -> Self {
         text(bytes: bytes).checked { text, location in
             guard location.checkTemplate(text)?.secrets.isEmpty == true else { return }
-            location.report(
-                Reasons.tasks.credentialExposed()
-            )
+            location.report(Reasons.tasks.credentialExposed())
         }
     }
 

@@ -48,12 +48,7 @@ extension MessageTask: Document {
                 """,
             example: "{{instant}}"
         ),
-        Field(
-            "private",
-            \.isPrivate,
-            .flag,
-            help: "Whether the message log omits the text."
-        ),
+        Field("private", \.isPrivate, .flag, help: "Whether the message log omits the text."),
     ])
     .requiring([\.channel, \.template])
     .checked { task, members in

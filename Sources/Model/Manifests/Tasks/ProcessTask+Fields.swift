@@ -54,9 +54,7 @@ extension ProgramTask where Self: Document {
     }
 
     static func limitsField(_ path: Field<Self>.Path<TaskLimits>) -> Field<Self> {
-        Field("limits", path, .document, help: "The task's resource limits.").known(
-            as: "rlimits"
-        )
+        Field("limits", path, .document, help: "The task's resource limits.").known(as: "rlimits")
     }
 
     static func successField<Rule: Equatable & Sendable>(

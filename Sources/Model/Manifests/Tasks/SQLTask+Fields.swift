@@ -86,10 +86,7 @@ extension SQLTask: Document {
         )
         .checked { task, members in
             guard task.once, !task.isTransaction else { return }
-            members.report(
-                \.once,
-                Reasons.tasks.onceWithoutTransaction()
-            )
+            members.report(\.once, Reasons.tasks.onceWithoutTransaction())
         },
         Field(
             "row_limit",

@@ -59,23 +59,17 @@ extension ShellTask: Document {
             example: ["conf/app.ini": "level = 3\n"]
         )
         .checked { task, members in task.checkAttachedSize(at: members.location(of: \.files)) },
-        Field(
-            "shell",
-            \.shell,
-            .path,
-            help: "The shell that runs `command`.",
-            example: "/bin/bash"
-        )
-        .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
-        .encoded { $0.command != nil && $0.shell != blank.shell }
-        .checked { _, members in
-            guard members.has(\.shell), !members.has(\.command) else { return }
-            if members.has(\.program) {
-                members.report(\.shell, Reasons.tasks.shellWithArgv())
-            } else if members.has(\.script) {
-                members.report(\.shell, Reasons.tasks.shellWithScript())
-            }
-        },
+        Field("shell", \.shell, .path, help: "The shell that runs `command`.", example: "/bin/bash")
+            .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
+            .encoded { $0.command != nil && $0.shell != blank.shell }
+            .checked { _, members in
+                guard members.has(\.shell), !members.has(\.command) else { return }
+                if members.has(\.program) {
+                    members.report(\.shell, Reasons.tasks.shellWithArgv())
+                } else if members.has(\.script) {
+                    members.report(\.shell, Reasons.tasks.shellWithScript())
+                }
+            },
     ]
 
     private static let environmentFields: [Field<Self>] = [

@@ -18,11 +18,7 @@ extension EtcdGateway {
     /// Waits until a key under `prefix` changes after `revision`, at most for `limit`.
     ///
     /// Returns whether etcd reported a change. This is only a hint, since errors also end the wait.
-    func watch(
-        _ prefix: EtcdKey,
-        after revision: Int64,
-        within limit: Duration
-    ) async -> Bool {
+    func watch(_ prefix: EtcdKey, after revision: Int64, within limit: Duration) async -> Bool {
         let call = await ifSuccessful {
             try await watchRequest(prefix, from: revision + 1, within: limit)
         }

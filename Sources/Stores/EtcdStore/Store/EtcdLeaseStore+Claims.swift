@@ -227,9 +227,7 @@ extension EtcdLeaseStore {
         let jobs = Array(Set(items.map(\.job))).sorted()
         let fixed: [KeyRange] = [.one(keys.liveSession(attempt.session)), .one(keys.counters)]
         let jobRanges = jobs.map { KeyRange.all(under: keys.job($0)) }
-        let reading = try await read(
-            fixed + dedupKeys.map(KeyRange.one) + [quotaRange] + jobRanges
-        )
+        let reading = try await read(fixed + dedupKeys.map(KeyRange.one) + [quotaRange] + jobRanges)
         var slice = slice()
         try decoding("session \(attempt.session)") {
             try slice.add(session: attempt.session, reading.responses[0].entries.first)

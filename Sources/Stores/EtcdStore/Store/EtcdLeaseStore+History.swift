@@ -45,9 +45,7 @@ extension EtcdLeaseStore {
             if let foreign = response.ranges.last?.entries.first {
                 throw foreignDataError(foreign.key)
             }
-            let created = IdentityValue(
-                id: RunID.make(at: gateway.clock, using: &random).text
-            )
+            let created = IdentityValue(id: RunID.make(at: gateway.clock, using: &random).text)
             let isEmpty = KeyCondition.isEmpty(.all(under: keys.everything))
             // If another member created the identity meanwhile, use that one.
             guard try await send([.put(keys.identity, created.bytes)], if: [isEmpty]) else {

@@ -102,10 +102,7 @@ extension EtcdLeaseStore {
     }
 
     /// Decodes keys of a job's timer queue, the index that orders its timers by state and time.
-    func queueEntries(
-        _ response: RangeResponse,
-        of job: UID
-    ) throws(StoreError) -> [QueuedTimer] {
+    func queueEntries(_ response: RangeResponse, of job: UID) throws(StoreError) -> [QueuedTimer] {
         try decoding("a timer's queue entry") {
             try response.entries.map { entry in
                 let (id, at) = try keys.queueEntry(entry.key, of: job)

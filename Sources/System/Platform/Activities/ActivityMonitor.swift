@@ -71,10 +71,7 @@ package final class ActivityMonitor: Sendable {
 
     /// Runs one pass of a loop that does its own timing, and returns whether it succeeded.
     @discardableResult
-    package func attempt(
-        _ work: BackgroundLoop,
-        _ pass: () async throws -> Void
-    ) async -> Bool {
+    package func attempt(_ work: BackgroundLoop, _ pass: () async throws -> Void) async -> Bool {
         let name = work.rawValue
         let ticket = begin(.loop(name), isSlow: work.isSlow)
         do {

@@ -54,10 +54,7 @@ struct OutboxDrain {
                 let next = try send(rows) ?? range.upperBound + 1
                 retried = next <= range.upperBound ? next...range.upperBound : nil
             }
-            let rows = try read(
-                where: Self.isNew,
-                notBehind: "r.error IS NOT NULL AND r.id < o.id"
-            )
+            let rows = try read(where: Self.isNew, notBehind: "r.error IS NOT NULL AND r.id < o.id")
             try send(rows)
             if rows.isEmpty, retried == nil {
                 let left = SystemClock.monotonic.duration(to: deadline)
