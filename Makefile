@@ -35,7 +35,7 @@ clean: ; rm -rf .build .build-tsan .build-fuzz .build-released bin dist clients/
 release: packages ; ./scripts/build
 # The same into /usr/local, or PREFIX=FOLDER.
 install: release ; ./packaging/manual || echo "  installing without the manual, whose build needs PyPI"; ./packaging/install
-# The main figures of docs/reference/benchmarks.md; NAME=timers runs bench-timers, and so on.
+# The figures of docs/reference/benchmarks.md; NAME=timers runs bench-timers, and so on.
 bench: bench-$(or $(NAME),table)
 # Ten minutes of faults on each store; NAME=chains runs soak-chains, and so on.
 soak: soak-$(or $(NAME),cluster)
@@ -153,7 +153,7 @@ soak-console: packages ; ./scripts/run console_soak
 
 ## Benchmarks
 
-# The main figures of docs/reference/benchmarks.md; Benchmarks/table PART measures one part of it.
+# The figures of docs/reference/benchmarks.md; Benchmarks/table PART measures one part of it.
 bench-table: packages ; ./Benchmarks/table
 # Clusters of real nodes: writes per run, start lag beside cron and Quartz, 5,000 runs in one second.
 bench-race: packages ; ./Benchmarks/run/race bench
@@ -170,7 +170,7 @@ bench-growth: packages ; ./scripts/run growth && ./Benchmarks/run/race growth
 # Ten million jobs in the scheduler's index, beside sorting as many numbers; and a node with a million.
 bench-scheduler: packages ; ./Benchmarks/scheduler/bench
 # A schedule's next fire, beside other people's evaluators.
-bench-cron: packages ; ./Benchmarks/cron/prepare && swift build -c release --product cron-judge && .build/release/cron-judge bench
+bench-cron: packages ; ./Benchmarks/table cron
 # Fifty of our members and fifty of serf's by turns; ROTA_GOSSIP_LONG=1 takes longer and repeats more.
 bench-gossip: packages ; ./Benchmarks/gossip/race
 # Gossip among a thousand simulated nodes.
