@@ -29,7 +29,7 @@ import Testing
     /// The scripts select the files of a module by this ending, and would not run any other.
     @Test func `is in a file whose name ends in Tests`() {
         for file in files where !file.path.hasSuffix("Tests.swift") {
-            #expect(!file.functionTexts.contains(where: \.isTest), "\(file.path)")
+            #expect(file.functionTexts.filter(\.isTest).isEmpty, "\(file.path)")
         }
     }
 
