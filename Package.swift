@@ -449,7 +449,7 @@ let package = Package(
             exclude: ["Drivers/LibFuzzer.swift", "Seeds", "run"],
             swiftSettings: settings
         ),
-        tests(of: "Vocabulary"),
+        tests(of: "Vocabulary", exclude: ["Golden"]),
         tests(of: "Fields", on: ["Vocabulary"]),
         tests(
             of: "API",

@@ -36,9 +36,10 @@ def report(words: str, faults: list[str]) -> None:
 
 
 @cache
-def tracked(*folders: str) -> str:
-    """The text of all files in them but pages."""
-    paths = [path for folder in folders for path in [ROOT / folder, *(ROOT / folder).rglob("*")] if path.is_file() and path.suffix != ".md"]
+def tracked(*folders: str, without: str = ".md") -> str:
+    """The text of all files in them, except pages and those with the suffix `without`."""
+    paths = [path for folder in folders for path in [ROOT / folder, *(ROOT / folder).rglob("*")]]
+    paths = [path for path in paths if path.is_file() and path.suffix not in (".md", without)]
     return "".join(path.read_text(errors="replace") for path in paths if path.stat().st_size < 1 << 20)
 
 
@@ -136,12 +137,13 @@ def test_fields() -> None:
 
 
 def test_variables() -> None:
-    """EnvironmentVariableTests.swift checks that those of the programs are on a page."""
-    known = tracked("Sources", "clients", "Tests", *TOOLING, "packaging", "Benchmarks", "Fuzzing", "Makefile")
+    own = set((ROOT / "Tests/VocabularyTests/Golden/variables.txt").read_text().split())
+    own |= set(re.findall(r'"(ROTA_[A-Z_]*[A-Z])"', tracked("clients", without=".swift")))
+    others = tracked("clients", "Tests", *TOOLING, "packaging", "Benchmarks", "Fuzzing", "Makefile", without=".swift")
+    known = own | set(VARIABLE.findall(others))
     named = [(page, name) for page in PAGES for name in VARIABLE.findall(page.text)]
     report("every variable in the manual exists", [f"{page}: {name}" for page, name in named if name not in known])
-    own = set(re.findall(r'"(ROTA_[A-Z_]*[A-Z])"', tracked("clients")))
-    report(f"all {len(own)} that the libraries read are on a page", sorted(own - {name for _, name in named}))
+    report(f"all {len(own)} that the programs read or set are on a page", sorted(own - {name for _, name in named}))
 
 
 def test_links() -> None:
