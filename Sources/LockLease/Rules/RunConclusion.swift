@@ -4,8 +4,8 @@ internal import Vocabulary
 
 /// The store's decision about one report of a run's end.
 ///
-/// It is the only place that repeats work. It serves every kind of task, runs and timers, and
-/// reports that arrive before or after a takeover.
+/// It is the only place that repeats work that may have begun. It serves every kind of task, runs
+/// and timers, and reports that arrive before or after a takeover.
 struct RunConclusion: Equatable {
     /// The end as it is to be recorded.
     private(set) var end: Completion
