@@ -20,12 +20,12 @@ struct Restriction: Sendable {
 
     mutating func setBounds(_ bounds: ScheduleBounds, in zone: TimeZoneRules) {
         self.bounds = bounds
-        let ever = Self.allSeconds
-        let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
-        let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
+        let all = Self.allSeconds
+        let start = bounds.first?.seconds(in: zone).lowerBound ?? all.lowerBound
+        let end = bounds.last?.seconds(in: zone).upperBound ?? all.upperBound
         // Each member of a schedule list applies the blackouts itself.
         blackouts = ExcludedPeriods(alternatives.isEmpty ? calendar?.blackouts ?? [] : [], in: zone)
-        blackouts.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
+        blackouts.add([(.min..<start).clamped(to: all), (end..<Int64.max).clamped(to: all)])
     }
 
     /// The first fire time of `schedule` after `instant`, with the filters and the delay applied.

@@ -69,10 +69,10 @@ extension Schedule {
             // time. While a longer delay still has fire times, add a fraction of a second to the
             // shorter one.
             let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
-            let shared = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
+            let collisionsEnd = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
-            for (end, delay) in [(min(shared, end), delay + .milliseconds(extra)), (end, delay)]
-            where end > start {
+            let whileColliding = (min(collisionsEnd, end), delay + .milliseconds(extra))
+            for (end, delay) in [whileColliding, (end, delay)] where end > start {
                 periods.append(
                     DelayPeriod(after: start, through: end, delay: delay, filter: filter)
                 )
@@ -122,8 +122,8 @@ extension Schedule {
     /// The delay between `fire` and its scheduled time.
     package func delay(at fire: Instant) -> Duration {
         let possible = periods.filter { $0.contains($0.time(of: fire)) }
-        let named = possible.dropFirst().first { withoutJitter.fires(at: $0.time(of: fire)) }
-        return (named ?? possible.first)?.delay ?? delay
+        let matching = possible.dropFirst().first { withoutJitter.fires(at: $0.time(of: fire)) }
+        return (matching ?? possible.first)?.delay ?? delay
     }
 
     /// The fire time of the latest-scheduled run whose scheduled time is at or before `limit` and

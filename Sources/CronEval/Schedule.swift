@@ -47,7 +47,8 @@ extension Schedule {
         guard calendar == nil, jitter == nil || jitter == .zero,
             let rules = zones.rules(named: zone), let plain = PlainReader.read(text)
         else {
-            if case let texts = Self.alternatives(in: text), texts.count > 1 {
+            let texts = Self.alternatives(in: text)
+            if texts.count > 1 {
                 var all: [Self] = []
                 for text in texts {
                     all.append(
@@ -214,7 +215,8 @@ extension Schedule {
 
     /// The schedule with its end date removed.
     package var withoutLastDay: Self {
-        guard var bounds = restriction?.value.bounds, bounds.last.take() != nil else { return self }
+        guard var bounds = restriction?.value.bounds, bounds.last != nil else { return self }
+        bounds.last = nil
         return restricted { $0.setBounds(bounds, in: clock.zone) }
     }
 

@@ -77,12 +77,12 @@ struct CommandLineReader {
     private mutating func parseLongOption(_ text: Substring) throws(Stop) {
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let name = String(parts[0])
-        guard let option = known.first(where: { $0.name == name }) else {
+        guard let option = knownOptions.first(where: { $0.name == name }) else {
             try stopIfBuiltIn("--\(name)")
             try stopIfSuggestionExists("--\(name)")
             let nearest =
-                table.canonicalName(of: name, among: known.map(\.name))
-                ?? name.nearest(among: known.map(\.name) + ["help", "version"])
+                table.canonicalName(of: name, among: knownOptions.map(\.name))
+                ?? name.nearest(among: knownOptions.map(\.name) + ["help", "version"])
             throw .invalid(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" }))
         }
         if parts.count == 2 {
@@ -98,7 +98,7 @@ struct CommandLineReader {
     private mutating func parseShortOptions(_ text: Substring) throws(Stop) {
         var letters = text
         while let letter = letters.popFirst() {
-            guard let option = known.first(where: { $0.short == letter }) else {
+            guard let option = knownOptions.first(where: { $0.short == letter }) else {
                 try stopIfBuiltIn("-\(letter)")
                 throw .invalid(.unknownOption("-\(letter)", nearest: nil))
             }
@@ -130,7 +130,7 @@ struct CommandLineReader {
         throw .usage(UsageError(command: table.name(of: path), problem: problem))
     }
 
-    private var known: [Option] { (command?.options ?? []) + table.globalOptions }
+    private var knownOptions: [Option] { (command?.options ?? []) + table.globalOptions }
 
     /// Consumes the next word as the value of `option`.
     private mutating func value(of option: Option) throws(Stop) -> String {

@@ -71,6 +71,7 @@ extension CommandTable {
         }
         if path.isEmpty { sections += Self.section("Common commands:", common) }
         // The groups stay in one section, in which scripts look for the commands.
+        // A row with no right column is a subheading.
         var grouped = groups.flatMap { group in
             [(group.heading.uppercased(), "")] + rows.filter { group.words.contains($0.left) }
         }

@@ -25,10 +25,10 @@ extension SettingsFile {
         var lines = TextFileDecoder.lines(in: text)
         if lines.last == "" { lines.removeLast() }
         let line: Substring = value.contains("#") ? "\(name) = \"\(value)\"" : "\(name) = \(value)"
-        let index = [name, "#" + name].lazy.compactMap { [lines] name in
+        let matches = [name, "#" + name].lazy.compactMap { [lines] name in
             lines.firstIndex { split($0)?.name == name }
         }
-        if let index = index.first { lines[index] = line } else { lines.append(line) }
+        if let index = matches.first { lines[index] = line } else { lines.append(line) }
         return lines.joined(separator: "\n") + "\n"
     }
 }

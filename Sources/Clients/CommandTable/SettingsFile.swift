@@ -72,10 +72,10 @@ package struct SettingsFile: Equatable, Sendable {
             guard after.isEmpty || after.first == "#" else { return nil }
             return (String(name), String(inside[..<end]))
         }
-        let comment = zip(rest, rest.indices.dropFirst()).first {
-            $0.isWhitespace && rest[$1] == "#"
-        }
-        return (String(name), String(rest[..<(comment?.1 ?? rest.endIndex)].trimmed))
+        let commentStart = zip(rest, rest.indices.dropFirst()).first { previous, index in
+            previous.isWhitespace && rest[index] == "#"
+        }?.1
+        return (String(name), String(rest[..<(commentStart ?? rest.endIndex)].trimmed))
     }
 
     private func errorMessage(of setting: Setting, among options: [Option]) -> String? {

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// The HTTP client with which a worker calls Rota's nodes: their addresses, and the token.
 public struct Connection: Sendable {
-    /// For so long, every connection of this process tries a node that has failed only last.
+    /// How long after a node's failure all connections of this process try it last.
     private static let avoidance = Duration.seconds(300)
     private static let failures = Mutex<[String: ContinuousClock.Instant]>([:])
     /// The attempts of a change after it has tried each address once.
@@ -45,10 +45,10 @@ public struct Connection: Sendable {
     private var preferredURLs: [String] {
         let failures = Self.failures.withLock { $0 }
         let forgotten = ContinuousClock.now - Self.avoidance
-        func failure(_ url: String) -> ContinuousClock.Instant {
+        func lastFailure(_ url: String) -> ContinuousClock.Instant {
             max(failures[url] ?? forgotten, forgotten)
         }
-        return urls.sorted { failure($0) < failure($1) }
+        return urls.sorted { lastFailure($0) < lastFailure($1) }
     }
 
     /// An error response from a node.

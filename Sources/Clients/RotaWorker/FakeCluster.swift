@@ -21,8 +21,9 @@ public final class FakeCluster: Sendable {
         let identity = UUID().uuidString
         var group: String?
         var retries = 0
+        /// Whether the key was cancelled without ever being set.
         var isPlaceholder = false
-        var isStopped = false
+        var isCancelled = false
         var isPostponed = false
     }
 
@@ -117,7 +118,7 @@ public final class FakeCluster: Sendable {
                     at: now,
                     isPlaceholder: true
                 )
-            entry.isStopped = true
+            entry.isCancelled = true
             if ["waiting", "failed"].contains(entry.timer.state) {
                 (entry.timer.state, entry.at) = ("cancelled", now)
             }
@@ -163,7 +164,8 @@ public final class FakeCluster: Sendable {
             let entries = state.entries
             let due = entries.indices.filter {
                 entries[$0].timer.state == "waiting" && specs[entries[$0].job] != nil
-                    && entries[$0].at <= Date() + offset && !isBehind(entries[$0], in: entries)
+                    && entries[$0].at <= Date() + offset
+                    && !isBlockedByGroup(entries[$0], in: entries)
             }
             guard let index = due.min(by: { entries[$0].at < entries[$1].at }) else { return nil }
             guard entries[index].timer.attempts < Self.attemptLimit else {
@@ -178,7 +180,7 @@ public final class FakeCluster: Sendable {
     }
 
     /// Whether another timer of its group keeps its turn while it waits for its next attempt.
-    private func isBehind(_ entry: Entry, in entries: [Entry]) -> Bool {
+    private func isBlockedByGroup(_ entry: Entry, in entries: [Entry]) -> Bool {
         entry.group != nil && entry.timer.attempts == 0
             && specs[entry.job]?["timers"]?[NewTimer.groupLimitField] == .integer(1)
             && entries.contains {
@@ -198,11 +200,12 @@ public final class FakeCluster: Sendable {
             due: timer.due,
             key: entry.identity
         )
-        let left = try (spec?["retries"]?.decoded() ?? 0) - entry.retries
-        (offer.timer, offer.attempt, offer.retriesLeft) = (timer.key, timer.attempts, left)
+        let retriesLeft = try (spec?["retries"]?.decoded() ?? 0) - entry.retries
+        (offer.timer, offer.attempt, offer.retriesLeft) = (timer.key, timer.attempts, retriesLeft)
         offer.fence = state.withLock(\.fence)
         let run = Run(offer)
-        var (end, delay, failure) = ("done", 0.0, (any Error)?.none)
+        var (end, delay) = ("done", 0.0)
+        var failure: (any Error)?
         do {
             try await worker.perform(run)
             if entry.isPostponed, run.isAlreadyDone.load(ordering: .relaxed) {
@@ -212,18 +215,21 @@ public final class FakeCluster: Sendable {
                 )
                 (end, failure) = ("failed", error)
             }
-        } catch is Skip {} catch let later as Later {
+        } catch is Skip {
+            // A skipped run ends as done.
+        } catch let later as Later {
             (end, delay) = ("waiting", later.delay / .seconds(1))
         } catch {
-            let chosen = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
-            delay = chosen ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
-            (end, failure) = (left > 0 && delay >= 0 ? "waiting" : "failed", error)
+            let requestedDelay = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
+            delay =
+                requestedDelay ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
+            (end, failure) = (retriesLeft > 0 && delay >= 0 ? "waiting" : "failed", error)
         }
         state.withLock { state in
             guard let index = state.entries.firstIndex(where: { $0.identity == entry.identity })
             else { return }
             var entry = state.entries[index]
-            entry.timer.state = entry.isStopped && end != "done" ? "cancelled" : end
+            entry.timer.state = entry.isCancelled && end != "done" ? "cancelled" : end
             (entry.timer.results, entry.timer.reason) = (run.results, failure.map { "\($0)" })
             entry.timer.resultsIncomplete = run.isAlreadyDone.load(ordering: .relaxed)
             entry.at = state.now + (entry.timer.state == "waiting" ? delay : 0)

@@ -32,7 +32,8 @@ final class StopSignals: Sendable {
                 var known = before
                 while ended.wait(timeout: .now() + .milliseconds(50)) == .timedOut {
                     let count = Self.arrivals(of: numbers)
-                    if exchange(&known, with: count) != count { onSignal() }
+                    if count != known { onSignal() }
+                    known = count
                 }
             }
         }

@@ -32,7 +32,7 @@ actor WorkLoop {
     /// A longer gap between two ticks means that the process was stalled.
     private static let stallThreshold = Duration.milliseconds(350)
     private static let retryDelay = Duration.milliseconds(300)
-    /// So many polls in a row that get 503 are repeated sooner than other failed requests.
+    /// Up to this many consecutive polls that get 503 are retried after `quickRetryDelay`.
     private static let quickRetries = 8
     private static let quickRetryDelay = Duration.milliseconds(50)
     /// How long a cancelled handler may go on, unless its node says otherwise.
@@ -40,7 +40,7 @@ actor WorkLoop {
     /// The longest reason that a report gives for the end of a run.
     private static let reasonBytes = 1_000
     /// `EX_SOFTWARE` of sysexits.h.
-    private static let exitCodeOfDeafHandler: Int32 = 70
+    private static let ignoredCancellationExitCode: Int32 = 70
 
     private let queue = OwnQueue()
     private let worker: Worker
@@ -65,9 +65,9 @@ actor WorkLoop {
     /// Reports have their own index, so that a failed poll does not move them away from a node that
     /// is still renewing leases.
     private var pollNode = 0
-    /// The indices of the addresses at which a master has answered instead of a node.
-    private var masters: Set<Int> = []
     private var reportNode = 0
+    /// The indices of the addresses at which a master has answered instead of a node.
+    private var masterIndices: Set<Int> = []
     /// The number of consecutive polls that were refused with 503.
     private var refusedPolls = 0
     private var lastActive = ContinuousClock.now
@@ -135,7 +135,7 @@ actor WorkLoop {
             }
             if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
                 logOnce("run \(id) ignores its cancellation; the process ends")
-                _exit(Self.exitCodeOfDeafHandler)
+                _exit(Self.ignoredCancellationExitCode)
             }
         }
         step()
@@ -193,7 +193,7 @@ actor WorkLoop {
             accepted.insert(request)
             if request == .poll { refusedPolls = 0 }
         } catch {
-            if !Task.isCancelled { failed(request, error, at: node) }
+            if !Task.isCancelled { handleFailure(of: request, error, at: node) }
         }
         inFlight[request] = nil
         step()
@@ -202,13 +202,14 @@ actor WorkLoop {
     /// Schedules a retry of a failed request, moving polls and reports to the next node.
     ///
     /// A permanent rejection at startup, such as of a bad token, shuts the worker down instead.
-    private func failed(_ request: Request, _ error: any Error, at node: Int) {
+    private func handleFailure(of request: Request, _ error: any Error, at node: Int) {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : Self.retryDelay)
         let next = (node + 1) % connection.urls.count
         if request == .report, reportNode == node { reportNode = next }
         let status = (error as? Connection.ErrorResponse)?.status ?? 0
         // Behind a single address too, the poll may be waiting at the node that does not answer.
-        if request != .declaration, pollNode == node, next != node || status == 0 {
+        let hasNoResponse = status == 0
+        if request != .declaration, pollNode == node, next != node || hasNoResponse {
             pollNode = next
             inFlight[.poll]?.cancel()
         }
@@ -219,14 +220,14 @@ actor WorkLoop {
                 queue.call(after: Self.quickRetryDelay) { self.assumeIsolated { $0.step() } }
             }
         }
-        if (error as? Connection.ErrorResponse)?.isFromMaster == true { masters.insert(node) }
-        let mayReachNode = masters.contains(node) && masters.count < connection.urls.count
+        if (error as? Connection.ErrorResponse)?.isFromMaster == true { masterIndices.insert(node) }
+        let mayReachNode =
+            masterIndices.contains(node) && masterIndices.count < connection.urls.count
         // A new token takes a moment to reach every node.
-        let isPermanent =
-            [400, 403, 404, 413, 422].contains(status)
-            || status == 401 && began + .seconds(3) < .now
-        guard isPermanent, !mayReachNode, !accepted.contains(request == .poll ? .report : request)
-        else {
+        let isTokenRejected = status == 401 && began + .seconds(3) < .now
+        let isPermanent = isTokenRejected || [400, 403, 404, 413, 422].contains(status)
+        let isAtStartup = !accepted.contains(request == .poll ? .report : request)
+        guard isPermanent, isAtStartup, !mayReachNode else {
             return logOnce("\(error); trying again")
         }
         failure = failure ?? WorkerError("\(error)")
@@ -283,6 +284,7 @@ actor WorkLoop {
         var capacity = 120_000
         for (id, entry) in open.shuffled() where !entry.isDisowned {
             let (offset, text, isAll) = entry.run.unsent(limit: max(0, capacity))
+            // A run's end is reported only together with the last of its output.
             let end = isAll && capacity > 0 ? entry.end : nil
             capacity -= text.utf8.count + (end?["why"]?.text?.utf8.count ?? 0)
             sent[id] = (text.utf8.count, isAll && end == entry.end)
@@ -335,12 +337,12 @@ actor WorkLoop {
                 open[id]?.isDisowned = true
             }
         } else if reply["cancel"] != nil {
-            if entry.task == nil, entry.end == nil { ended(id, ["state": .text("cancelled")]) }
+            if entry.task == nil, entry.end == nil { recordEnd(id, ["state": .text("cancelled")]) }
             cancel(id, grace: reply["grace_ms"]?.duration)
         } else if entry.task == nil, entry.end == nil, .now < lease.end {
             let run = entry.run
             open[id]?.task = Task.detached(executorPreference: threads) { @Sendable [worker] in
-                await self.ended(id, Self.end(of: run, in: worker))
+                await self.recordEnd(id, Self.end(of: run, in: worker))
             }
         }
     }
@@ -352,7 +354,7 @@ actor WorkLoop {
     }
 
     /// Records `end` as the outcome to report for a run, or forgets the run if it is disowned.
-    private func ended(_ id: String, _ end: [String: JSON]) {
+    private func recordEnd(_ id: String, _ end: [String: JSON]) {
         var end = end
         if end["state"]?.text == "failed" {
             end["before_cancel"] = .bool(open[id]?.graceEnd == nil)
@@ -394,7 +396,8 @@ actor WorkLoop {
     private func logOnce(_ text: String) {
         // Messages that differ only in the node's address end alike.
         let gist = String(text.suffix(30))
-        guard exchange(&lastLogged, with: gist) != gist else { return }
+        guard gist != lastLogged else { return }
+        lastLogged = gist
         write(text)
     }
 

@@ -89,6 +89,7 @@ struct HostInstaller {
         } else if installer == nil {
             plan.taskUser = nil
         }
+        // Both throw if a name or a setting is invalid, before anything is written.
         _ = try (names, settingsTexts())
     }
 
@@ -222,20 +223,20 @@ struct HostInstaller {
     func install(_ ring: KeyRing, storeURL: String, authority: String, authorityKey: String?) throws
     {
         let layout = plan.layout
-        let secret: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
-        var files = try settingsTexts().map {
+        let secretMode: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
+        var files: [(path: String, text: String, mode: UInt32)] = try settingsTexts().map {
             ($0.path, $0.text, FileStore.mode(of: $0.path) ?? 0o644)
         }
         files.append((layout.authorityFile, authority, 0o644))
-        if let authorityKey { files.append((layout.authorityKeyFile, authorityKey, secret)) }
-        files.append((layout.storeFile, storeURL + "\n", secret))
+        if let authorityKey { files.append((layout.authorityKeyFile, authorityKey, secretMode)) }
+        files.append((layout.storeFile, storeURL + "\n", secretMode))
         if plan.keepsLogsInStore {
             let text = "While this file exists, log-store-file defaults to store-file.\n"
             files.append((layout.logsInStoreFile, text, 0o644))
         }
-        if ring != installed?.ring { files.append((layout.keyFile, ring.text, secret)) }
+        if ring != installed?.ring { files.append((layout.keyFile, ring.text, secretMode)) }
         // On a new host, even a file with the right text may lack its owner and mode.
-        if installed != nil { try files.removeAll { try Self.file($0.0, contains: $0.1) } }
+        if installed != nil { try files.removeAll { try Self.file($0.path, contains: $0.text) } }
         guard !files.isEmpty else { return try reportUnchanged() }
         let changes = installed == nil ? [] : try changedSettings()
         if plan.isolatesTenants {

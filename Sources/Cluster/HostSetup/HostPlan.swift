@@ -70,13 +70,14 @@ package struct HostPlan: Sendable {
     }
 
     private func values(of program: MemberProgram) -> [String: String] {
-        let own = port + (program == .master ? 0 : 1)
+        let httpsPort = port + (program == .master ? 0 : 1)
         let everywhere = address?.host.contains(":") == true ? "::" : "0.0.0.0"
         let bound = address.flatMap { $0.isLoopback ? $0.host : nil } ?? everywhere
         var values = [
             "name": name(of: program), "data": layout.folder(of: program),
-            "listen": SocketAddress.join(bound, own), "gossip": SocketAddress.join(bound, own + 2),
-            "advertise": address.map { SocketAddress.join($0.host, own + 2) } ?? "auto",
+            "listen": SocketAddress.join(bound, httpsPort),
+            "gossip": SocketAddress.join(bound, httpsPort + 2),
+            "advertise": address.map { SocketAddress.join($0.host, httpsPort + 2) } ?? "auto",
             "store-file": layout.storeFile, "cluster-key-file": layout.keyFile,
             "tls-authority": layout.authorityFile,
         ]

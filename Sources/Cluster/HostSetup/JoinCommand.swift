@@ -73,13 +73,13 @@ package enum JoinCommand {
             admission = try await client.requestAdmission(retryingUntil: start)
         } catch {
             // A host that already has all that it asks for has no reason to wait for a master.
-            var unchanged = host
-            try unchanged.chooseAddress()
+            var planned = host
+            try planned.chooseAddress()
             if (error as? JoinClient.Refusal)?.isAboutRequest != true,
-                await isMember(unchanged, as: program, of: invitation)
+                await isMember(planned, as: program, of: invitation)
             {
                 print("! the invitation was not used: \(error)")
-                try unchanged.reportUnchanged()
+                try planned.reportUnchanged()
                 return 0
             }
             guard SystemClock.monotonic < deadline else { throw error }

@@ -73,12 +73,12 @@ package enum RecoveryCommands {
     // MARK: Creating the file
 
     package static func create(_ invocation: Invocation) async throws -> Int32 {
-        let member = try MemberOptions.key(
+        let givenRing = try MemberOptions.key(
             at: invocation.text("cluster-key-file") ?? HostLayout.ofCaller.keyFile
         )
         let ring =
-            try invocation.text("data").map { try KeyFiles.ring(given: member, folder: $0) }
-            ?? member
+            try invocation.text("data").map { try KeyFiles.ring(given: givenRing, folder: $0) }
+            ?? givenRing
         let url = try MemberOptions.storeURL(invocation)
         var file = RecoveryFile(keys: ring.text, storeURL: url)
         file.storeFiles = try StoreFiles.contents(namedIn: url)
@@ -175,10 +175,10 @@ package enum RecoveryCommands {
         // The URL of a copy usually names the same files as the original's, which this host lacks.
         let ownFiles = try host.givenStore.map(StoreFiles.contents) ?? [:]
         let offered = file.storeFiles.merging(ownFiles) { $1 }
-        let bare = modified(file) { $0.storeFiles = [:] }
+        let withoutStoreFiles = modified(file) { $0.storeFiles = [:] }
         let request: Value = [
             "master": .string(host.plan.masterURL), "hold": .bool(holds),
-            "file": .string(String(decoding: bare.bytes, as: UTF8.self)),
+            "file": .string(String(decoding: withoutStoreFiles.bytes, as: UTF8.self)),
         ]
         let (url, found) = try await host.run(
             step(makeAdmin),

@@ -42,10 +42,9 @@ package struct StoreFiles: Sendable {
         var paths: [String: String] = [:]
         for (option, path) in setting.files {
             let copy = "\(folder)/store.\(option)"
-            let stays =
-                path == copy || path.hasPrefix("/") && !hidden.contains(where: path.hasPrefix)
-            guard !(stays && user.canRead(path)), let bytes = contents[option].flatMap(Base64.bytes)
-            else { continue }
+            let isVisible = path.hasPrefix("/") && !hidden.contains(where: path.hasPrefix)
+            let canStay = (path == copy || isVisible) && user.canRead(path)
+            guard !canStay, let bytes = contents[option].flatMap(Base64.bytes) else { continue }
             paths[option] = copy
             guard try FileStore.readIfPresent(copy) != bytes else { continue }
             if !FileStore.exists(copy) { created.append(copy) }

@@ -61,7 +61,7 @@ extension DaySet {
     func contains(_ day: Int64) -> Bool {
         guard (Self.firstDay...DayBounds.last).contains(day) else { return false }
         let month = CivilMonth(containing: day)
-        return mask(of: month) >> UInt32(day - month.firstDay + 1) & 1 == 1
+        return (mask(of: month) >> UInt32(day - month.firstDay + 1)) & 1 == 1
     }
 
     /// The days of `month` that are in the set, one bit per day, at 1 to 31.
@@ -160,6 +160,6 @@ extension CivilMonth {
         let low = max(first - firstDay, 0) + 1
         let high = min(last - firstDay + 1, Int64(length))
         guard low <= high else { return 0 }
-        return UInt32(truncatingIfNeeded: UInt64(2) << high - UInt64(1) << low)
+        return UInt32(truncatingIfNeeded: (UInt64(2) << high) - (UInt64(1) << low))
     }
 }

@@ -62,9 +62,9 @@ package struct EventClassifier {
             categories[String(kind), default: 0] += 1
         }
         // A make-up workday is included in a work calendar, but not in a calendar of days off.
-        let isWorked = !found.isEmpty || event.marker == .workday && isWorkCalendar
-        let isIn = isWorked || (!isWorkCalendar && event.marker != .workday)
-        if isIn {
+        let isMakeUpWorkday = event.marker == .workday
+        let isIncludedByKind = isWorkCalendar ? isMakeUpWorkday : !isMakeUpWorkday
+        if !found.isEmpty || isIncludedByKind {
             included.append(event)
         } else if isDayOff(event) {
             excluded.append(event)

@@ -162,15 +162,14 @@ struct ICalendarExpansion {
             guard let date = ICalendarDate(value), let day = date.day else {
                 throw end.invalidDate(value)
             }
-            let isDeclared = try end.parameter("VALUE") == "DATE"
+            let isDeclaredAsDate = try end.parameter("VALUE") == "DATE"
             guard day >= start else {
                 let problem = "DTEND value \(value.quoted) is before DTSTART"
                 let fix = "Write the day after the event's last day"
                 throw end.error(.endBeforeStart, problem, fix: fix)
             }
-            guard date.hasTime, !isDeclared, !(date.isLocalMidnight && entry.isMarkedAllDay) else {
-                return max(day - start, 1)
-            }
+            let isOutlookDate = date.isLocalMidnight && entry.isMarkedAllDay
+            if !date.hasTime || isDeclaredAsDate || isOutlookDate { return max(day - start, 1) }
             // The end day is exclusive only at midnight, as it is for a plain date.
             let text = "DTEND value \(value.quoted) has a time, but DTSTART does not"
             let use = date.isMidnight ? "only its date is used" : "its date is used as the last day"

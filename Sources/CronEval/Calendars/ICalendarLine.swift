@@ -34,6 +34,7 @@ struct ICalendarLines {
             }
             content += bytes[begin..<last]
             position = end + 1
+            // A continuation line begins with a blank, which is not part of its content.
             begin = end + 2
             number += 1
         } while position < bytes.count && bytes[position].isBlank

@@ -171,9 +171,9 @@ private struct ICalendarRuleReader {
         if rule.count != nil, rule.until != nil {
             throw invalid("the rule has both COUNT and UNTIL. Keep one of them")
         }
-        let isCounted = !rule.numberedWeekdays.isEmpty
-        let (days, weeks) = (rule.frequency == .daily, rule.frequency == .weekly)
-        if isCounted, days || weeks || !rule.weekNumbers.isEmpty {
+        let hasNumberedWeekday = !rule.numberedWeekdays.isEmpty
+        let (isDaily, isWeekly) = (rule.frequency == .daily, rule.frequency == .weekly)
+        if hasNumberedWeekday, isDaily || isWeekly || !rule.weekNumbers.isEmpty {
             throw invalid(
                 """
                 a numbered weekday in BYDAY needs FREQ=MONTHLY, or YEARLY without BYWEEKNO. Write \
@@ -181,7 +181,7 @@ private struct ICalendarRuleReader {
                 """
             )
         }
-        if weeks, !rule.monthDays.isEmpty {
+        if isWeekly, !rule.monthDays.isEmpty {
             throw misplaced("BYMONTHDAY", "DAILY, MONTHLY or YEARLY")
         }
         if rule.frequency != .yearly {

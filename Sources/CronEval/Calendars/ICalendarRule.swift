@@ -28,7 +28,7 @@ struct ICalendarPositions: Equatable, Sendable {
         !isEmpty && (hasBit(position) || hasBit(Self.half + fromEnd))
     }
 
-    private func hasBit(_ bit: Int) -> Bool { bits[bit / 64] >> UInt64(bit % 64) & 1 == 1 }
+    private func hasBit(_ bit: Int) -> Bool { (bits[bit / 64] >> UInt64(bit % 64)) & 1 == 1 }
 }
 
 /// A rule for the days on which an event recurs, without the event's own first day.
@@ -81,6 +81,7 @@ struct ICalendarRule: Equatable, Sendable {
         named.months = 1 << UInt32(first.month)
         named.monthDays.insert(first.day)
         guard completed(by: first) == named else { return nil }
+        // Compare a common year with a leap year.
         let ends = [2027, 2028]
             .compactMap { CivilDate(year: $0, month: first.month, day: first.day) }
             .map { MonthDay(CivilDate(daysSinceEpoch: $0.daysSinceEpoch + length - 1)) }

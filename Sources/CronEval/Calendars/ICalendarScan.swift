@@ -171,6 +171,7 @@ struct ICalendarScan {
 
     /// Whether BYWEEKNO selects the week of `day`; RFC 5545, section 3.3.10.
     private func selectsWeek(of day: Int64, _ firstWeeks: [Int64]) -> Bool {
+        // The week belongs to the previous year (0), this year (1) or the next (2).
         let year = day < firstWeeks[1] ? 0 : day < firstWeeks[2] ? 1 : 2
         let week = Int(day - firstWeeks[year]) / 7
         let weeks = Int(firstWeeks[year + 1] - firstWeeks[year]) / 7
@@ -216,6 +217,7 @@ extension ICalendarScan {
 
         /// 1 January of `year`, in days since 1970-01-01.
         private static func newYear(_ year: Int64) -> Int64 {
+            // 477 is the number of leap years before 1970.
             let last = year - 1
             return 365 * (year - 1970) + last.floorDivided(by: 4) - last.floorDivided(by: 100)
                 + last.floorDivided(by: 400) - 477

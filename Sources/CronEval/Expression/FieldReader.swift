@@ -79,8 +79,8 @@ struct FieldReader {
             guard low <= close || field != .year else {
                 throw error(.invalidRange, at: item, reasons.cronYearsBackward(start, close))
             }
-            let turn = low <= close ? 0 : field.cycle.count
-            select(from: low, through: close + turn, by: step)
+            let wraparound = low <= close ? 0 : field.cycle.count
+            select(from: low, through: close + wraparound, by: step)
         } else if field == .dayOfMonth, accept(letter: "W") {
             selection.special.nearest |= 1 << UInt32(start)
             try endSpecial()
@@ -104,7 +104,9 @@ struct FieldReader {
         guard field.hasNames, bytes[position].isLetter else { throw unexpectedCharacter }
         let word = bytes[position..<item.upperBound].prefix(while: \.isLetter).indices
         // FRIL is the last Friday.
-        let isLast = field == .dayOfWeek && word.count == 4 && bytes[position + 3] & 0xDF == 0x4C
+        let isLast =
+            field == .dayOfWeek && word.count == 4
+            && bytes[position + 3] & 0xDF == UInt8(ascii: "L")
         guard word.count == 3 || isLast,
             let value = field.value(
                 named: bytes[position],
@@ -178,12 +180,12 @@ struct FieldReader {
         }
         let bounds = try accept("(") ? readHashBounds() : field.hashRange
         try refuseSpecial()
-        let excess = selection.hasExcessiveStep
+        let hadExcessiveStep = selection.hasExcessiveStep
         let stepStart = position + 1
         let step = try readStep()
         try expectEnd()
         // A step that is too large is an error here, not a warning.
-        selection.hasExcessiveStep = excess
+        selection.hasExcessiveStep = hadExcessiveStep
         if let step, step > bounds.count {
             let reason = reasons.cronHashStepWide(bounds.count)
             throw error(.invalidStep, at: stepStart..<item.upperBound, reason)

@@ -65,8 +65,9 @@ struct PatternBuilder {
     }
 
     /// The selected weekdays, as seven bits for each of a month's five weeks.
-    private var weeks: UInt64 { weekdays.special.weeks | weekdays.values * SpecialDates.everyRow }
+    private var weeks: UInt64 { weekdays.special.weeks | (weekdays.values * SpecialDates.everyRow) }
 
+    /// The weekdays that are selected in all five weeks.
     private var everyWeek: UInt8 {
         (0..<5).reduce(0x7F) { $0 & UInt8(truncatingIfNeeded: weeks >> UInt64(7 * $1)) }
     }

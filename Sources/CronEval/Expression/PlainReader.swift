@@ -115,7 +115,7 @@ struct PlainReader {
         _ highest: UInt64,
         from start: Self,
         _ bytes: Span<UInt8>
-    ) -> (values: UInt64, behind: Self) {
+    ) -> (values: UInt64, reader: Self) {
         var reader = start
         var values: UInt64 = 0
         while true {
@@ -126,7 +126,7 @@ struct PlainReader {
             let close = reader.word.byte(0)
             reader.advance(by: 1)
             guard close == .comma else {
-                let isClosed = close.isBlank || close == .end && reader.position > bytes.count
+                let isClosed = close.isBlank || (close == .end && reader.position > bytes.count)
                 return (isClosed ? values : 0, reader)
             }
             reader.refill(bytes)
@@ -190,7 +190,7 @@ struct PlainReader {
     @inline(__always)
     private mutating func advance(by count: Int) {
         let bits = UInt64(truncatingIfNeeded: count &* 8)
-        word = word &>> bits | rest &<< (64 &- bits)
+        word = (word &>> bits) | (rest &<< (64 &- bits))
         rest &>>= bits
         position &+= count
     }

@@ -15,19 +15,19 @@ extension ScheduleReader {
         let word = nextWord()
         guard !word.isEmpty else { throw .invalidDuration(at: word, reasons.intervalMissing()) }
         var total: Int64 = 0
-        var lowest = -1
+        var previousUnit = -1
         while position < word.upperBound {
             let digits = bytes[position..<word.upperBound].prefix { $0.isDigit }
             let letters = bytes[digits.endIndex..<word.upperBound].prefix { $0.isLetter }
             guard (1...10).contains(digits.count), let count = digits.decimal,
                 let unit = Self.units.firstIndex(where: { letters.elementsEqual($0.name.utf8) }),
-                unit > lowest
+                unit > previousUnit
             else {
                 let reason = reasons.intervalInvalid(string(word).quotable)
                 throw .invalidDuration(at: position..<word.upperBound, reason)
             }
             position = letters.endIndex
-            lowest = unit
+            previousUnit = unit
             // Ten digits of days are less than 2^60 milliseconds.
             total += Int64(count) * Self.units[unit].milliseconds
         }

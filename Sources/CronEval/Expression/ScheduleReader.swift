@@ -76,6 +76,7 @@ struct ScheduleReader {
             throw ScheduleError(.fieldCount, at: start..<end, reasons.cronFieldCount(count))
         }
         var builder = PatternBuilder()
+        // Five fields begin with the minute, and six or seven with the second.
         let skipped = count == 5 ? 1 : 0
         for (index, word) in words.enumerated() {
             let field = ScheduleField.allCases[index + skipped]

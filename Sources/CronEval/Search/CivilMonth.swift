@@ -48,7 +48,8 @@ struct CivilMonth: Equatable {
     }
 
     private static func length(of month: Int, in year: Int) -> Int {
-        guard month == 2 else { return 30 | (month ^ month >> 3) & 1 }
+        // Odd months have 31 days up to July, and even months from August on.
+        guard month == 2 else { return 30 | ((month ^ (month >> 3)) & 1) }
         return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
     }
 }

@@ -40,8 +40,9 @@ struct DatePattern: Equatable, Sendable {
     /// A quick check that the day fields match a day in every month; it may give false negatives.
     @inline(__always)
     var selectsSomeDayOfEveryMonth: Bool {
+        // The two masks keep days 1 to 28, and the first four weeks.
         let byDate = days.days & 0x1FFF_FFFE != 0 && (!days.needsBoth || days.selectsEveryWeekday)
-        let weekdays = UInt64(days.weekdays) | (special?.value.weeks ?? 0) & 0xFFF_FFFF
+        let weekdays = UInt64(days.weekdays) | ((special?.value.weeks ?? 0) & 0xFFF_FFFF)
         let byWeekday = weekdays != 0 && (!days.needsBoth || days.selectsEveryDate)
         return byDate || byWeekday
     }
@@ -53,13 +54,13 @@ struct DatePattern: Equatable, Sendable {
         let first = (days.days | special.nearest).trailingZeroBitCount
         return first > 28
             && (1...12).contains { month in
-                months >> UInt32(month) & 1 == 1 && first > CivilMonth.shortestLength(of: month)
+                (months >> UInt32(month)) & 1 == 1 && first > CivilMonth.shortestLength(of: month)
             }
     }
 
     /// The selected days of `month`, one bit per day, at 1 to 31.
     func mask(of month: CivilMonth) -> UInt32 {
-        guard months >> UInt32(month.month) & 1 == 1, contains(month.year) else { return 0 }
+        guard (months >> UInt32(month.month)) & 1 == 1, contains(month.year) else { return 0 }
         return days.mask(in: month, with: special)
     }
 
@@ -80,7 +81,7 @@ struct DatePattern: Equatable, Sendable {
 
     /// The previous month that the month and year fields select.
     func month(before month: CivilMonth) -> CivilMonth? {
-        let earlier = months & (1 << UInt32(month.month) - 1)
+        let earlier = months & ((1 << UInt32(month.month)) - 1)
         if earlier != 0, contains(month.year) {
             return CivilMonth(year: month.year, month: 31 - earlier.leadingZeroBitCount)
         }

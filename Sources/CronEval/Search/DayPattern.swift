@@ -26,8 +26,9 @@ struct DayPattern: Equatable, Sendable {
         let existing = UInt32(truncatingIfNeeded: 2 << UInt64(month.length)) &- 2
         var byDate = days
         // Rotate so that bit 0 is the month's first weekday, then repeat that for five weeks.
-        let turned = (UInt64(weekdays) << 7 | UInt64(weekdays)) >> UInt64(first) & 0x7F
-        var byWeekday = UInt32(truncatingIfNeeded: turned * SpecialDates.everyRow << 1)
+        let twoWeeks = (UInt64(weekdays) << 7) | UInt64(weekdays)
+        let rotated = (twoWeeks >> UInt64(first)) & 0x7F
+        var byWeekday = UInt32(truncatingIfNeeded: rotated * (SpecialDates.everyRow << 1))
         if let special {
             byDate |= special.value.dates(first: first, length: month.length)
             byWeekday |= special.value.weekdays(first: first, length: month.length)

@@ -44,8 +44,8 @@ struct FilteredGrid: Equatable, Sendable {
         var second = second
         for segment in zone.segments[zone.segmentIndex(at: second)...] {
             let day = (second + segment.offset).floorDivided(by: 86_400)
-            guard let open = allowed.first(atOrAfter: day) else { return nil }
-            let firstAllowed = max(second, open * 86_400 - segment.offset)
+            guard let allowedDay = allowed.first(atOrAfter: day) else { return nil }
+            let firstAllowed = max(second, allowedDay * 86_400 - segment.offset)
             if firstAllowed < segment.end { return firstAllowed }
             second = segment.end
         }
@@ -57,8 +57,8 @@ struct FilteredGrid: Equatable, Sendable {
         var second = second
         for segment in zone.segments[...zone.segmentIndex(at: second)].reversed() {
             let day = (second + segment.offset).floorDivided(by: 86_400)
-            guard let open = allowed.last(atOrBefore: day) else { return nil }
-            let lastAllowed = min(second, (open + 1) * 86_400 - 1 - segment.offset)
+            guard let allowedDay = allowed.last(atOrBefore: day) else { return nil }
+            let lastAllowed = min(second, (allowedDay + 1) * 86_400 - 1 - segment.offset)
             if lastAllowed >= segment.start { return lastAllowed }
             second = segment.start - 1
         }
@@ -69,7 +69,7 @@ struct FilteredGrid: Equatable, Sendable {
     private func allowedEnd(after second: Int64) -> Int64 {
         let segment = zone.segments[zone.segmentIndex(at: second)]
         let day = (second + segment.offset).floorDivided(by: 86_400)
-        let closed = allowed.firstMissing(atOrAfter: day) ?? DayBounds.last + 1
-        return min(segment.end, closed * 86_400 - segment.offset)
+        let excludedDay = allowed.firstMissing(atOrAfter: day) ?? DayBounds.last + 1
+        return min(segment.end, excludedDay * 86_400 - segment.offset)
     }
 }

@@ -27,7 +27,7 @@ struct SpecialDates: Equatable, Sendable {
     func dates(first: Int, length: Int) -> UInt32 {
         var mask = fromLast >> UInt32(31 - length)
         if nearest | nearestFromLast != 0 {
-            let wanted = nearest | nearestFromLast >> UInt32(31 - length)
+            let wanted = nearest | (nearestFromLast >> UInt32(31 - length))
             for day in 1...length where wanted >> UInt32(day) & 1 == 1 {
                 mask |= 1 << UInt32(Self.nearestWeekday(to: day, first: first, length: length))
             }
@@ -48,11 +48,11 @@ struct SpecialDates: Equatable, Sendable {
     /// `first`.
     func weekdays(first: Int, length: Int) -> UInt32 {
         // Rotate each row so that its bit 0 is the weekday on which the month begins.
-        let turn = UInt64(first)
-        let low = (1 << (7 - turn) - 1) * Self.everyRow
+        let shift = UInt64(first)
+        let low = ((1 << (7 - shift)) - 1) * Self.everyRow
         let high = Self.allWeeks ^ low
-        let turned = weeks >> turn & low | weeks << (7 - turn) & high
-        var mask = UInt32(truncatingIfNeeded: turned << 1)
+        let rotated = ((weeks >> shift) & low) | ((weeks << (7 - shift)) & high)
+        var mask = UInt32(truncatingIfNeeded: rotated << 1)
         if lastWeek != 0 {
             for day in length - 6...length where lastWeek >> ((first + day - 1) % 7) & 1 == 1 {
                 mask |= 1 << UInt32(day)

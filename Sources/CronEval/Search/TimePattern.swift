@@ -38,9 +38,9 @@ struct TimePattern: Equatable, Sendable {
     /// The first selected time that is not before `second`, or `nil` if that is past the day's end.
     func first(atOrAfter second: Int) -> Int64? {
         let (hour, minute, second) = (second / 3_600, second / 60 % 60, second % 60)
-        if hours >> UInt32(hour) & 1 == 1 {
+        if (hours >> UInt32(hour)) & 1 == 1 {
             let inMinute = seconds & (.max << UInt64(second))
-            if minutes >> UInt64(minute) & 1 == 1, inMinute != 0 {
+            if (minutes >> UInt64(minute)) & 1 == 1, inMinute != 0 {
                 return Self.time(hour, minute, inMinute.trailingZeroBitCount)
             }
             let later = minutes & (.max << UInt64(minute + 1))
@@ -57,18 +57,18 @@ struct TimePattern: Equatable, Sendable {
     /// The last selected time that is not after `second`, or `nil` if the day has none.
     func last(atOrBefore second: Int) -> Int64? {
         let (hour, minute, second) = (second / 3_600, second / 60 % 60, second % 60)
-        if hours >> UInt32(hour) & 1 == 1 {
+        if (hours >> UInt32(hour)) & 1 == 1 {
             let inMinute = seconds & (.max >> UInt64(63 - second))
-            if minutes >> UInt64(minute) & 1 == 1, inMinute != 0 {
+            if (minutes >> UInt64(minute)) & 1 == 1, inMinute != 0 {
                 return Self.time(hour, minute, 63 - inMinute.leadingZeroBitCount)
             }
-            let earlier = minutes & (1 << UInt64(minute) - 1)
+            let earlier = minutes & ((1 << UInt64(minute)) - 1)
             if earlier != 0 {
                 let last = 63 - seconds.leadingZeroBitCount
                 return Self.time(hour, 63 - earlier.leadingZeroBitCount, last)
             }
         }
-        let earlier = hours & (1 << UInt32(hour) - 1)
+        let earlier = hours & ((1 << UInt32(hour)) - 1)
         guard earlier != 0 else { return nil }
         return Int64((31 - earlier.leadingZeroBitCount) * 3_600) + last % 3_600
     }
@@ -76,12 +76,12 @@ struct TimePattern: Equatable, Sendable {
     /// How many selected times are before `second`.
     func count(before second: Int) -> Int {
         let (hour, minute, second) = (second / 3_600, second / 60 % 60, second % 60)
-        let wholeHours = (hours & (1 << UInt32(hour) - 1)).nonzeroBitCount
+        let wholeHours = (hours & ((1 << UInt32(hour)) - 1)).nonzeroBitCount
         var count = wholeHours * minutes.nonzeroBitCount * seconds.nonzeroBitCount
-        guard hours >> UInt32(hour) & 1 == 1 else { return count }
-        let wholeMinutes = (minutes & (1 << UInt64(minute) - 1)).nonzeroBitCount
+        guard (hours >> UInt32(hour)) & 1 == 1 else { return count }
+        let wholeMinutes = (minutes & ((1 << UInt64(minute)) - 1)).nonzeroBitCount
         count += wholeMinutes * seconds.nonzeroBitCount
-        guard minutes >> UInt64(minute) & 1 == 1 else { return count }
-        return count + (seconds & (1 << UInt64(second) - 1)).nonzeroBitCount
+        guard (minutes >> UInt64(minute)) & 1 == 1 else { return count }
+        return count + (seconds & ((1 << UInt64(second)) - 1)).nonzeroBitCount
     }
 }

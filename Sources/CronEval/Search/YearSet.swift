@@ -9,7 +9,7 @@ struct YearSet: Equatable, Sendable {
     private(set) var words = SIMD4<UInt64>()
 
     /// All 231 years from 1969 to 2199.
-    static var all: Self { Self(words: SIMD4(.max, .max, .max, 1 << 39 - 1)) }
+    static var all: Self { Self(words: SIMD4(.max, .max, .max, (1 << 39) - 1)) }
 
     mutating func insert(_ year: Int) {
         let offset = year - Self.first
@@ -33,20 +33,20 @@ struct YearSet: Equatable, Sendable {
             guard index < 4 else { return nil }
             word = words[index]
         }
-        return Self.first + index << 6 + word.trailingZeroBitCount
+        return Self.first + (index << 6) + word.trailingZeroBitCount
     }
 
     /// The last year before `year`, or `nil`.
     func last(before year: Int) -> Int? {
         let offset = min(Self.last, year - 1) - Self.first
         guard offset >= 0 else { return nil }
-        var word = words[offset >> 6] & (.max >> UInt64(63 - offset & 63))
+        var word = words[offset >> 6] & (.max >> UInt64(63 - (offset & 63)))
         var index = offset >> 6
         while word == 0 {
             index -= 1
             guard index >= 0 else { return nil }
             word = words[index]
         }
-        return Self.first + index << 6 + 63 - word.leadingZeroBitCount
+        return Self.first + (index << 6) + 63 - word.leadingZeroBitCount
     }
 }

@@ -54,12 +54,12 @@ struct PatternDescription {
 
     private var minutesOfHours: String {
         if minutes == [0], let text = every(hours, of: 24, phrases.hour) { return text }
-        let some = hours.count == 24 ? nil : numbered(hours, phrases.hour)
+        let hourList = hours.count == 24 ? nil : numbered(hours, phrases.hour)
         if let text = every(minutes, of: 60, phrases.minute) {
-            return some.map { phrases.sentence([text, phrases.within.filled($0)]) } ?? text
+            return hourList.map { phrases.sentence([text, phrases.within.filled($0)]) } ?? text
         }
         let minutes = numbered(minutes, phrases.minute)
-        return phrases.minutesOfHours.filled(minutes, some ?? phrases.everyHour)
+        return phrases.minutesOfHours.filled(minutes, hourList ?? phrases.everyHour)
     }
 
     /// A phrase such as `every 5 minutes`, if `values` start at 0 and divide `size` evenly.

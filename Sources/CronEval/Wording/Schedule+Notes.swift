@@ -33,13 +33,14 @@ extension Schedule {
     private func likelyMistakes(of pattern: FieldPattern) -> [Reason] {
         let (texts, times, days) = (Reasons.schedules, pattern.times, pattern.dates.days)
         var found: [Reason] = []
+        let hasMinuteRange = times.minutes & (times.minutes << 1) != 0
+        let hasHourRange = times.hours & (times.hours << 1) != 0
         // A range of hours, as in `* 9-17`, is usually intentional.
-        if times.seconds.nonzeroBitCount == 60, times.minutes & times.minutes << 1 == 0 {
+        let seemsIntended =
+            hasHourRange && days.selectsEveryDate && days.weekdays.nonzeroBitCount > 1
+        if times.seconds.nonzeroBitCount == 60, !hasMinuteRange {
             found.append(texts.everySecond())
-        } else if times.seconds == 1, times.minutes.nonzeroBitCount == 60,
-            times.hours & times.hours << 1 == 0 || !days.selectsEveryDate
-                || days.weekdays.nonzeroBitCount <= 1
-        {
+        } else if times.seconds == 1, times.minutes.nonzeroBitCount == 60, !seemsIntended {
             found.append(texts.everyMinute(times.count))
         }
         if !days.needsBoth { found.append(texts.eitherDay()) }

@@ -51,7 +51,8 @@ struct PingEndpoint: Endpoint {
     ) async throws -> (PingState.Signal, String) {
         do {
             let signal = try Self.signal(call.path.dropFirst().first)
-            guard let digits = call.parameter("rid").map(PingTask.digits) ?? "" else {
+            guard let runID = call.parameter("rid") else { return (signal, "") }
+            guard let digits = PingTask.digits(of: runID) else {
                 throw Problems.compat.pingUUIDInvalid()
             }
             return (signal, digits)
@@ -101,10 +102,10 @@ struct PingEndpoint: Endpoint {
 
     /// Authenticates the call and finds its ping job, creating a missing one if `create=1` is set.
     private func job(slug written: String, _ call: CompatCall) async throws -> Target {
-        guard
-            ObjectKey.isValid(name: written)
-                || ObjectKey.isValid(name: "a" + written) && "_-".contains(written.prefix(1))
-        else { throw Self.malformed }
+        // Unlike a job's name, a slug may begin with `_` or `-`.
+        let beginsWithSign = "_-".contains(written.prefix(1))
+        let isSlugOnly = beginsWithSign && ObjectKey.isValid(name: "a" + written)
+        guard isSlugOnly || ObjectKey.isValid(name: written) else { throw Self.malformed }
         let slug = ForeignName.uniqueSlug(for: written)
         let caller: Caller
         do { caller = try await member.caller(of: call) } catch {

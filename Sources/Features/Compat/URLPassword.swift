@@ -15,9 +15,8 @@ struct URLPassword {
     /// `nil` if `text` has no password.
     init?(in text: String?) {
         var url = ForeignURL(text ?? "")
-        guard let info = url.userInfo.take(), let colon = info.firstIndex(of: ":") else {
-            return nil
-        }
+        guard let info = url.userInfo, let colon = info.firstIndex(of: ":") else { return nil }
+        url.userInfo = nil
         user = PercentCoding.decode(info[..<colon])
         let written = info[colon...].dropFirst()
         self.text = written == ForeignURL.mask ? nil : PercentCoding.decode(written)

@@ -187,12 +187,13 @@ final class XcronEndpoint: Endpoint {
         let bound = (SystemClock.wall - XcronTimers.retention).unixSeconds
         Task { [operations = member.operations] in
             // Jobs beyond the limit are left for the next sweep.
-            let over = try await operations.editor.firstJobs(in: caller.tenant) { name, spec in
+            let expired = try await operations.editor.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
                 let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }
-                return (time ?? XcronID.end(ofJob: name) ?? .max) < bound
+                guard let end = time ?? XcronID.end(ofJob: name) else { return false }
+                return end < bound
             }
-            for (record, _) in over.jobs {
+            for (record, _) in expired.jobs {
                 try await operations.foreignJobs.removeForeignJob(record, as: caller)
             }
         }

@@ -22,6 +22,7 @@ struct XcronID: Equatable {
     /// Creates an id; `attempt` is the number of collisions so far with the jobs of other URLs.
     init(due: Int64, url: String, attempt: Int, random: UInt64) {
         let slot = Hashing.digest(Array("\(attempt) \(url)".utf8)).low % 10_000
+        // The leading 1, which is dropped again, pads the rest with zeros.
         let rest = 100_000_000_000_000 + slot * 10_000_000_000 + random % 10_000_000_000
         text = "\(Self.firstPeriod + due / Self.periodSeconds)" + String(rest).dropFirst()
     }
@@ -97,6 +98,7 @@ struct XcronTimers {
 
     /// Prevents the task `id` from starting, and hides it from queries.
     func delete(_ id: XcronID) async throws {
+        // This throws if there is no such task.
         _ = try await timer(id)
         // Set the timer again first, because cancelling has no effect on a finished timer.
         var again = TimerRequest()

@@ -26,8 +26,8 @@ enum CommandNaming {
         let commands = lines.map { ParsedCommand(of: $0.command) }
         let stems = commands.map { stem(of: $0.program, prefix: prefix) }
         let programs = counts(stems)
-        var names = zip(stems, commands).map { stem, reading in
-            programs[stem] == 1 ? stem : joined(stem, sanitized(reading.subject, orElse: ""))
+        var names = zip(stems, commands).map { stem, command in
+            programs[stem] == 1 ? stem : joined(stem, sanitized(command.subject, orElse: ""))
         }
         // Try a digest of the command alone first, so that the name survives a schedule change.
         let texts: [(Line) -> String] = [{ $0.command }, { $0.command + "\n" + $0.schedule }]
@@ -177,7 +177,7 @@ struct ParsedCommand {
     ) -> ArraySlice<String> {
         var rest = words
         var paths = wrapper == "flock" ? 1 : 0
-        let valued: Set =
+        let optionsWithValue: Set =
             switch wrapper {
             case "sudo", "su", "runuser": ["-u", "-g", "-s"]
             case "systemd-cat": ["-t", "-p"]
@@ -189,7 +189,7 @@ struct ParsedCommand {
             if word.hasPrefix("-") {
                 rest = rest.dropFirst()
                 if word == "-c", wrapper == "su" || wrapper == "flock" { return rest }
-                if valued.contains(word) { rest = rest.dropFirst() }
+                if optionsWithValue.contains(word) { rest = rest.dropFirst() }
             } else if paths > 0 {
                 paths -= 1
                 rest = rest.dropFirst()

@@ -220,7 +220,7 @@ private struct CrontabSpecWriter {
         // Even UTC is written out, or the tenant's zone would take its place.
         spec[JobSpec.name(of: \.timeZone)] = .string(settings.zone ?? options.zone ?? "UTC")
         spec["owner"] = settings.mailTo.map { .string($0) }
-        // The line mailed nothing, and must not begin to.
+        // A line whose redirection is removed mailed nothing before, so it gets no recipients.
         if !settings.mailboxes.isEmpty, removed == nil { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }
         if !entry.description.isEmpty { spec["description"] = .string(entry.description) }
@@ -238,7 +238,7 @@ private struct CrontabSpecWriter {
         return ["its output goes to \(target), and not to the run's log\(offer)"]
     }
 
-    /// The line's redirection, unless it is what keeps the output, but not the errors, from a mail.
+    /// The line's redirection, if it is removable and the line does not mail its errors.
     private func removableRedirection(of entry: CrontabEntry) -> OutputRedirection? {
         OutputRedirection(in: entry.command).flatMap {
             $0.isRemovable && ($0.includesErrors || entry.settings.mailboxes.isEmpty) ? $0 : nil

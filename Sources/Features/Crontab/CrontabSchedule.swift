@@ -156,10 +156,10 @@ struct CrontabFields {
             backward[index, default: []].append(element)
         }
         let isStar = steps[0] == "*"
-        let isStandard =
-            (isStar || values.count <= 2 && !values.contains(nil))
-            && (steps.count == 1 || (isStar || isRange) && CrontabTokens.isNumber(steps[1]))
-        if !isStandard { nonstandard.append(element) }
+        let hasStandardValues = isStar || (values.count <= 2 && !values.contains(nil))
+        let allowsStep = isStar || isRange
+        let hasStandardStep = steps.count == 1 || (allowsStep && CrontabTokens.isNumber(steps[1]))
+        if !hasStandardValues || !hasStandardStep { nonstandard.append(element) }
         return String(element)
     }
 
@@ -182,7 +182,7 @@ struct CrontabFields {
         let dayFields = [2, 4]
         let isEitherDay = dayFields.allSatisfy { words[$0].first != "*" }
         let hasDays =
-            empty.isDisjoint(with: dayFields) || isEitherDay && !empty.isSuperset(of: dayFields)
+            isEitherDay ? !empty.isSuperset(of: dayFields) : empty.isDisjoint(with: dayFields)
         let list = backward.sorted { $0.key < $1.key }.flatMap(\.value).joined(separator: ", ")
         if !empty.isSubset(of: dayFields) || !hasDays {
             notes.append(

@@ -70,26 +70,26 @@ package struct EarlierImport {
     ///
     /// - Complexity: O(lines + jobs).
     package func match(_ lines: [CrontabPlan.Job]) -> Match {
-        var found: [Int: Int] = [:]
+        var jobIndexByLine: [Int: Int] = [:]
         var used: Set<Int> = []
         let keys: [(CommandNaming.Line) -> CommandNaming.Line] = [
             { $0 }, { CommandNaming.Line(command: $0.command, schedule: "") },
         ]
         for key in keys {
             var candidates = Dictionary(grouping: jobs.indices.reversed()) { key(jobs[$0].line) }
-            for (index, line) in lines.enumerated() where found[index] == nil {
+            for (index, line) in lines.enumerated() where jobIndexByLine[index] == nil {
                 for own in Self.identities(of: line) {
-                    while found[index] == nil, let job = candidates[key(own)]?.popLast() {
-                        guard !used.contains(job), isSame(jobs[job], line) else { continue }
-                        found[index] = job
+                    while jobIndexByLine[index] == nil, let job = candidates[key(own)]?.popLast() {
+                        guard !used.contains(job), mayMatch(jobs[job], line) else { continue }
+                        jobIndexByLine[index] = job
                         used.insert(job)
                     }
                 }
             }
         }
-        let taken = Set(found.values.map { jobs[$0].name })
+        let taken = Set(jobIndexByLine.values.map { jobs[$0].name })
         let names = lines.enumerated().map { index, line in
-            if let job = found[index] { return jobs[job].name }
+            if let job = jobIndexByLine[index] { return jobs[job].name }
             return taken.contains(line.name)
                 ? CommandNaming.name(line.name, distinguishedBy: line.naming) : line.name
         }
@@ -100,7 +100,7 @@ package struct EarlierImport {
     /// Whether `job` may be matched to `line`.
     ///
     /// An unlabelled job may have been created manually, so it also needs an import-style name.
-    private func isSame(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
+    private func mayMatch(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
         let program = ParsedCommand(of: line.entry.command).program
         return job.isLabelled || job.name.hasPrefix(CommandNaming.stem(of: program, prefix: prefix))
     }

@@ -23,10 +23,11 @@ struct OutputRedirection {
         guard let match = end.firstMatch(of: pattern.wordBoundaryKind(.simple)) else {
             return nil
         }
-        (command, target) = (String(text[..<match.range.lowerBound]), String(match.3))
-        includesErrors = match.1 == "&" || match.4 != nil
-        isRemovable = target == "/dev/null" || match.2 == ">>"
-        let isMerged = match.1 == "&" || match.4?.hasSuffix("&1") == true
+        let (_, stream, arrow, file, errorRedirection) = match.output
+        (command, target) = (String(text[..<match.range.lowerBound]), String(file))
+        includesErrors = stream == "&" || errorRedirection != nil
+        isRemovable = target == "/dev/null" || arrow == ">>"
+        let isMerged = stream == "&" || errorRedirection?.hasSuffix("&1") == true
         // In `2>file` the digit is part of the redirection, and in a comment nothing is one.
         let lastWord = command.split(whereSeparator: \.isWhitespace).last ?? ""
         let isOtherStream = lastWord.allSatisfy(\.isNumber) && text[match.range].first == ">"

@@ -41,6 +41,12 @@ enum CronicleEvent {
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
             jobs[index].name += "-" + ForeignName.slug(events[index].text("id"))
         }
+        linkChains(of: events, in: &jobs)
+        return jobs
+    }
+
+    /// Makes each chained event's job run after the job of the event that names it.
+    private static func linkChains(of events: [Value], in jobs: inout [ImportedJob]) {
         for (parent, event) in events.enumerated() {
             for (path, end) in [("chain", "succeeded"), ("chain_error", "failed")]
             where !event.text(path).isEmpty {
@@ -65,134 +71,141 @@ enum CronicleEvent {
                 if isBoth { break }
             }
         }
-        return jobs
     }
 
     private static func translate(_ source: Value) -> ImportedJob {
         let title = source.text("title")
         let name = [title, source.text("id")].map(ForeignName.slug).first { !$0.isEmpty }
-        var it = Translation(source, title: title, name: name ?? "")
-        it.markMapped("title", to: "name")
-        it.map("notes", as: "description")
+        var draft = Translation(source, title: title, name: name ?? "")
+        draft.markMapped("title", to: "name")
+        draft.map("notes", as: "description")
         if !title.allSatisfy(\.isASCII) {
             let lines = [title, source.text("notes")].filter { !$0.isEmpty }
-            it.set("description", .string(lines.joined(separator: "\n")))
+            draft.set("description", .string(lines.joined(separator: "\n")))
         }
-        it.map("username", as: "owner")
-        it.map("category", as: "labels") { [.string("category=\($0.scalar ?? "")")] }
+        draft.map("username", as: "owner")
+        draft.map("category", as: "labels") { [.string("category=\($0.scalar ?? "")")] }
         for path in ["enabled", category + ".enabled", plugin + ".enabled"] {
-            it.pause(if: it[path]?.isOn == false, by: path)
+            draft.pause(if: draft[path]?.isOn == false, by: path)
         }
-        if source["timing"] == [:] { it.set("schedule", "* * * * *") }
-        it.map("timing", as: "schedule", schedule)
+        if source["timing"] == [:] { draft.set("schedule", "* * * * *") }
+        draft.map("timing", as: "schedule", schedule)
         let others = Set((source["timing"]?.object ?? [:]).keys).subtracting(timingFields)
-        it.markLost(others.map { "timing." + $0 }, .unknown, Translation.unknown)
-        it.map("timezone", as: SpecPath.timeZone)
-        it.map(seconds: "timeout", as: "timeout")
-        it.map(retries: "retries")
-        it.map(seconds: "retry_delay", as: "retries.backoff")
-        if let delay = it.job.spec["retries"]?["backoff"], it.job.spec["retries"]?["limit"] != nil {
-            it.set(SpecPath.backoffLimit, delay)
-            it.markChanged(
+        draft.markLost(others.map { "timing." + $0 }, .unknown, Translation.unknown)
+        draft.map("timezone", as: SpecPath.timeZone)
+        draft.map(seconds: "timeout", as: "timeout")
+        draft.map(retries: "retries")
+        draft.map(seconds: "retry_delay", as: "retries.backoff")
+        if let delay = draft.job.spec["retries"]?["backoff"],
+            draft.job.spec["retries"]?["limit"] != nil
+        {
+            draft.set(SpecPath.backoffLimit, delay)
+            draft.markChanged(
                 "retry_delay",
                 .timing,
                 "each retry waits a random time up to this delay"
             )
         }
-        it.map(catchUp: "catch_up", as: "all(10000)")
-        it.map("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
-        readOverlap(&it)
-        readUnsupported(&it)
-        let program = it[plugin + ".command"]?.string ?? ""
+        draft.map(catchUp: "catch_up", as: "all(10000)")
+        draft.map("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
+        readOverlap(&draft)
+        readUnsupported(&draft)
+        let program = draft[plugin + ".command"]?.string ?? ""
         if source["plugin"] == "shellplug" || program.hasSuffix("bin/shell-plugin.js") {
-            readScript(&it)
-            readProcessSettings(&it)
-            it.refuse(["params.script"], naming: variables(of: it))
+            readScript(&draft)
+            readProcessSettings(&draft)
+            draft.refuse(["params.script"], naming: variables(of: draft))
         } else if source["plugin"] == "urlplug" || program.hasSuffix("bin/url-plugin.js") {
-            readRequest(&it)
-            refusePlaceholders(&it)
+            readRequest(&draft)
+            refusePlaceholders(&draft)
         } else {
             let why = "\(source.text("plugin").quoted) is not supported; use shellplug or urlplug"
-            it.refuse("plugin", why)
+            draft.refuse("plugin", why)
         }
-        return it.finished()
+        return draft.finished()
     }
 
-    private static func readOverlap(_ it: inout Translation) {
-        let isQueued = it["queue"]?.isOn == true
-        it.set("overlap", "allow")
-        it.map("max_children", as: "overlap") { limit in
+    private static func readOverlap(_ draft: inout Translation) {
+        let isQueued = draft["queue"]?.isOn == true
+        draft.set("overlap", "allow")
+        draft.map("max_children", as: "overlap") { limit in
             switch try limit.wholeNumber(in: 0...1_000) {
             case 0: "allow"
             case 1: isQueued ? "queue" : "forbid"
             case let count: .string("allow(\(count))")
             }
         }
-        for path in ["queue", "queue_max"] { it.markMapped(path, to: "overlap") }
-        let overlap = it.job.spec["overlap"]
-        if isQueued, overlap != "allow", overlap != "queue" || it["queue_max"] != 1 {
-            it.markChanged("queue", .timing, "at most one run is queued; further ones are skipped")
+        for path in ["queue", "queue_max"] { draft.markMapped(path, to: "overlap") }
+        let overlap = draft.job.spec["overlap"]
+        let queuesOneRun = overlap == "queue" && draft["queue_max"] == 1
+        if isQueued, overlap != "allow", !queuesOneRun {
+            let reason = "at most one run is queued; further ones are skipped"
+            draft.markChanged("queue", .timing, reason)
         }
     }
 
     /// Reports each setting that is not imported, either as a change of behavior or as harmless.
-    private static func readUnsupported(_ it: inout Translation) {
+    private static func readUnsupported(_ draft: inout Translation) {
         func inherited(_ keys: String...) -> [String] { keys + keys.map { "\(category).\($0)" } }
-        it.markLost(
+        draft.markLost(
             ["target"],
             .nodes,
             "it can run on any node; restrict that with --on-node or --on-tag"
         )
-        if it["target"] == "allgrp" { it.ignore(["target"], "it can run on any node, as before") }
-        it.markLost(
+        if draft["target"] == "allgrp" {
+            draft.ignore(["target"], "it can run on any node, as before")
+        }
+        draft.markLost(
             ifOn: inherited("cpu_limit", "memory_limit"),
             .limits,
             "the limit is not imported; set shell.limits"
         )
-        it.markLost(
+        draft.markLost(
             ifOn: inherited("log_max_size"),
             .limits,
             "a long log is truncated, and the run continues"
         )
-        it.markLost(
+        draft.markLost(
             ifOn: [category + ".max_children"],
             .limits,
             "the category's jobs no longer share a limit; use a pool"
         )
-        it.markLost(
+        draft.markLost(
             ifOn: ["stagger"],
             .timing,
             "the job starts on all nodes at once, not staggered"
         )
-        it.ignore(
+        draft.ignore(
             inherited("cpu_sustain", "memory_sustain"),
             "this setting belongs to a limit that is not imported"
         )
-        it.markLost(
+        draft.markLost(
             inherited("notify_success", "notify_fail", "web_hook"),
             .alerts,
             Translation.alerts
         )
-        it.ignore(["algo"], "in Rota, the job's route field decides which node is preferred")
-        it.ignore(["detached"], "not needed: in Rota, every task survives a restart of its node")
-        it.ignore([plugin + ".command"], "Rota runs the task itself")
-        it.ignore(
+        draft.ignore(["algo"], "in Rota, the job's route field decides which node is preferred")
+        draft.ignore(["detached"], "not needed: in Rota, every task survives a restart of its node")
+        draft.ignore([plugin + ".command"], "Rota runs the task itself")
+        draft.ignore(
             ["id", "created", "modified", "api_key", "session_id", "salt"],
             Translation.state
         )
     }
 
     /// Translates user, directory and environment; the plugin's values override the event's.
-    private static func readProcessSettings(_ it: inout Translation) {
+    private static func readProcessSettings(_ draft: inout Translation) {
         for prefix in ["", plugin + "."] {
-            it.map(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
-            it.map(prefix + "cwd", as: "shell.directory")
-            let known = it.job.spec["shell"]?["environment"] ?? [:]
-            it.map(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
-            it.markLost([prefix + "gid"], .user, "it runs with its user's groups instead")
+            draft.map(prefix + "uid", as: "shell.user") {
+                $0.scalar == "0" ? "root" : .of($0.scalar)
+            }
+            draft.map(prefix + "cwd", as: "shell.directory")
+            let known = draft.job.spec["shell"]?["environment"] ?? [:]
+            draft.map(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
+            draft.markLost([prefix + "gid"], .user, "it runs with its user's groups instead")
         }
-        guard it.job.spec["shell"]?["user"] == nil else { return }
-        it.markChanged(
+        guard draft.job.spec["shell"]?["user"] == nil else { return }
+        draft.markChanged(
             plugin + ".uid",
             .user,
             "with no user set, Cronicle runs it as root, but Rota runs it as the task user"
@@ -213,24 +226,24 @@ enum CronicleEvent {
         return .string((years == "*" ? fields.dropLast() : ["0"] + fields).joined(separator: " "))
     }
 
-    private static func readScript(_ it: inout Translation) {
-        it.markMapped("plugin", to: "shell")
-        guard let script = it["params.script"]?.string?.replacing("\r\n", with: "\n") else {
-            return it.refuse("params.script", "this is missing")
+    private static func readScript(_ draft: inout Translation) {
+        draft.markMapped("plugin", to: "shell")
+        guard let script = draft["params.script"]?.string?.replacing("\r\n", with: "\n") else {
+            return draft.refuse("params.script", "this is missing")
         }
         let first = script.hasPrefix("#!") ? script.dropFirst(2).prefix { $0 != "\n" } : "/bin/sh"
         let program = first.split(separator: " ").map(String.init)
-        it.markMapped("params.script", to: "shell")
+        draft.markMapped("params.script", to: "shell")
         let isShell = shells.contains(program.last?.split(separator: "/").last ?? "")
         if program.count == 1, isShell {
-            it.set("shell", ["command": .string(script), "shell": .string(program[0])])
+            draft.set("shell", ["command": .string(script), "shell": .string(program[0])])
         } else if isShell {
-            it.set("shell.argv", .of(program + ["-c", script]))
+            draft.set("shell.argv", .of(program + ["-c", script]))
         } else {
-            it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
+            draft.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
         }
-        it.ignore(["params.annotate"], "Rota timestamps every log line")
-        it.markLost(
+        draft.ignore(["params.annotate"], "Rota timestamps every log line")
+        draft.markLost(
             ifOn: ["params.json"],
             .outcome,
             "only the exit code decides the result; JSON is treated as plain output"
@@ -238,65 +251,66 @@ enum CronicleEvent {
     }
 
     /// The variables that Cronicle gives a script: its run's fields and its parameters.
-    private static func variables(of it: Translation) -> MissingVariables {
-        let parameters = Set((it["params"]?.object ?? [:]).keys)
+    private static func variables(of draft: Translation) -> MissingVariables {
+        let parameters = Set((draft["params"]?.object ?? [:]).keys)
             .subtracting(["script", "annotate", "json"])
         let names = runFields.map { "JOB_" + $0 } + parameters
         return MissingVariables(
             names: Set(["CRONICLE"] + names.map { $0.uppercased() }),
             unlisted: [("JOB_", "Cronicle")],
-            kept: Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys),
+            kept: Set((draft.job.spec["shell"]?["environment"]?.object ?? [:]).keys),
             isScript: true
         )
     }
 
     /// Refuses a request that uses a placeholder, such as `[now]`, that only Cronicle fills in.
-    private static func refusePlaceholders(_ it: inout Translation) {
+    private static func refusePlaceholders(_ draft: inout Translation) {
         let placeholders = runFields.map { "[\($0)]" } + ["[params/", "[chain_data/"]
-        let sent = ["url", "headers"] + (it["params.method"] == "POST" ? ["data"] : [])
+        let sent = ["url", "headers"] + (draft["params.method"] == "POST" ? ["data"] : [])
         for path in sent.map({ "params." + $0 }) {
-            let text = it[path]?.scalar ?? ""
+            let text = draft[path]?.scalar ?? ""
             guard let placeholder = placeholders.first(where: { text.contains($0) }) else {
                 continue
             }
             let shown = placeholder.hasSuffix("/") ? placeholder + "…]" : placeholder
-            it.refuse(
+            draft.refuse(
                 path,
                 "only Cronicle fills in \(shown); remove it, and add a template after importing"
             )
         }
     }
 
-    private static func readRequest(_ it: inout Translation) {
-        it.markMapped("plugin", to: "http")
-        if it["params.url"] == nil { it.refuse("params.url", "this is missing") }
-        it.map("params.method", as: "http.method")
-        it.map("params.url", as: "http.url", ForeignURL.template)
-        it.ignore(["params.data"], "Cronicle sends this data only with a POST")
-        it.ignore(
+    private static func readRequest(_ draft: inout Translation) {
+        draft.markMapped("plugin", to: "http")
+        if draft["params.url"] == nil { draft.refuse("params.url", "this is missing") }
+        draft.map("params.method", as: "http.method")
+        draft.map("params.url", as: "http.url", ForeignURL.template)
+        draft.ignore(["params.data"], "Cronicle sends this data only with a POST")
+        draft.ignore(
             ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
             "an HTTP task starts no process, so this setting does not apply"
         )
-        if it["params.method"] == "POST" {
-            it.map("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }
+        if draft["params.method"] == "POST" {
+            draft.map("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }
         }
-        it.map("params.headers", as: "http.headers") { text in
+        draft.map("params.headers", as: "http.headers") { text in
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
             let headers = try CommandParser.mapping(lines, by: ":")
             return .object(headers.mapValues(Value.escapingBraces))
         }
-        let ofEvent = it.job.spec.duration("timeout")
-        it.map(seconds: "params.timeout", as: "timeout")
-        if let ofEvent, let ofRequest = it.job.spec.duration("timeout") {
-            it.set("timeout", .string(DurationText.format(min(ofEvent, ofRequest))))
+        let ofEvent = draft.job.spec.duration("timeout")
+        draft.map(seconds: "params.timeout", as: "timeout")
+        if let ofEvent, let ofRequest = draft.job.spec.duration("timeout") {
+            draft.set("timeout", .string(DurationText.format(min(ofEvent, ofRequest))))
         }
-        it.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
-        it.map("params.success_match", as: SpecPath.expectedBody)
-        it.markLost(
+        draft.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
+        draft.map("params.success_match", as: SpecPath.expectedBody)
+        draft.markLost(
             ["params.error_match"],
             .outcome,
             "a response containing this text no longer fails the run"
         )
-        it.markLost(ifOn: ["params.ssl_cert_bypass"], .request, "certificates are always checked")
+        let reason = "certificates are always checked"
+        draft.markLost(ifOn: ["params.ssl_cert_bypass"], .request, reason)
     }
 }

@@ -26,21 +26,23 @@ package enum DkronJob {
     package static func translate(_ document: Value) -> ImportedJob {
         let source = document.withLowercaseNames
         let title = source.text("name")
-        var it = Translation(source, title: title, name: ForeignName.uniqueSlug(for: title))
-        it.markMapped("name", to: "name")
-        it.map("displayname", as: "description")
-        it.map("owner", as: "owner")
-        it.map(labels: "metadata")
-        it.map("parent_job", as: "after") { .string(ForeignName.uniqueSlug(for: $0.scalar ?? "")) }
-        readSchedule(&it)
-        it.pause(if: it["disabled"]?.isOn == true, by: "disabled")
-        it.map(retries: "retries")
-        it.set("overlap", "allow")
-        it.map("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
-        readTags(&it)
-        it.markLost(["owner_email"], .alerts, Translation.alerts)
-        it.ignore(["processors"], "Rota keeps the output: rota run logs")
-        it.ignore(
+        var draft = Translation(source, title: title, name: ForeignName.uniqueSlug(for: title))
+        draft.markMapped("name", to: "name")
+        draft.map("displayname", as: "description")
+        draft.map("owner", as: "owner")
+        draft.map(labels: "metadata")
+        draft.map("parent_job", as: "after") {
+            .string(ForeignName.uniqueSlug(for: $0.scalar ?? ""))
+        }
+        readSchedule(&draft)
+        draft.pause(if: draft["disabled"]?.isOn == true, by: "disabled")
+        draft.map(retries: "retries")
+        draft.set("overlap", "allow")
+        draft.map("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
+        readTags(&draft)
+        draft.markLost(["owner_email"], .alerts, Translation.alerts)
+        draft.ignore(["processors"], "Rota keeps the output: rota run logs")
+        draft.ignore(
             [
                 "id", "status", "next", "success_count", "error_count", "last_success",
                 "last_error", "dependent_jobs",
@@ -48,11 +50,12 @@ package enum DkronJob {
             Translation.state
         )
         switch source.text("executor") {
-        case "shell": readShell(&it)
-        case "http": readHTTP(&it)
-        case let other: it.refuse("executor", "\(other.quoted) is not supported; use shell or http")
+        case "shell": readShell(&draft)
+        case "http": readHTTP(&draft)
+        case let other:
+            draft.refuse("executor", "\(other.quoted) is not supported; use shell or http")
         }
-        return it.finished(other: .ignored("Dkron 4.0 ignores this field too"))
+        return draft.finished(other: .ignored("Dkron 4.0 ignores this field too"))
     }
 
     /// Translates a job for `rota job import`, which also reproduces Dkron's defaults.
@@ -71,10 +74,10 @@ package enum DkronJob {
         return job
     }
 
-    private static func readSchedule(_ it: inout Translation) {
-        it.map("timezone", as: SpecPath.timeZone) { $0 == "Local" ? .null : $0 }
-        if it["parent_job"] == nil {
-            it.map("schedule", as: "schedule") { text in
+    private static func readSchedule(_ draft: inout Translation) {
+        draft.map("timezone", as: SpecPath.timeZone) { $0 == "Local" ? .null : $0 }
+        if draft["parent_job"] == nil {
+            draft.map("schedule", as: "schedule") { text in
                 switch text.scalar ?? "" {
                 case "@manually": .null
                 case "@minutely": "0 * * * * *"
@@ -82,25 +85,26 @@ package enum DkronJob {
                 }
             }
         } else {
-            it.ignore(["schedule"], "Dkron ignores the schedule of a job with a parent")
+            draft.ignore(["schedule"], "Dkron ignores the schedule of a job with a parent")
         }
-        let schedule = it.job.spec["schedule"]?.string
+        let schedule = draft.job.spec["schedule"]?.string
         for (path, target) in [("starts_at", SpecPath.firstDay), ("expires_at", SpecPath.lastDay)] {
-            if it[path]?.string?.hasPrefix("0001-") == true {
-                it.markMapped(path, to: target)
+            if draft[path]?.string?.hasPrefix("0001-") == true {
+                draft.markMapped(path, to: target)
             } else if schedule == nil {
                 let how = "start and end dates apply only to a job with a schedule"
-                it.markLost([path], .timing, how)
+                draft.markLost([path], .timing, how)
             } else {
-                it.map(path, as: target)
+                draft.map(path, as: target)
             }
         }
-        if it["ephemeral"]?.isOn != true {
-            it.markMapped("ephemeral", to: "a permanent job")
-        } else if it["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
-            it.ignore(["ephemeral"], "Rota keeps the job after it runs, but it is never due again")
+        if draft["ephemeral"]?.isOn != true {
+            draft.markMapped("ephemeral", to: "a permanent job")
+        } else if draft["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
+            let reason = "Rota keeps the job after it runs, but it is never due again"
+            draft.ignore(["ephemeral"], reason)
         } else {
-            it.markChanged(
+            draft.markChanged(
                 "ephemeral",
                 .timing,
                 """
@@ -112,21 +116,23 @@ package enum DkronJob {
     }
 
     /// Translates tags: `role: web:1` selects one node with the tag, and `role: web` all of them.
-    private static func readTags(_ it: inout Translation) {
-        let tags = (it["tags"]?.object ?? [:]).mapValues { ($0.scalar ?? "").split(separator: ":") }
-        it.map("tags", as: "where.tags") { _ in
+    private static func readTags(_ draft: inout Translation) {
+        let tags = (draft["tags"]?.object ?? [:]).mapValues {
+            ($0.scalar ?? "").split(separator: ":")
+        }
+        draft.map("tags", as: "where.tags") { _ in
             .object(tags.mapValues { .string(String($0.first ?? "")) })
         }
         guard !tags.isEmpty else {
             let how = "without tags it ran on every node, and now runs on one"
-            return it.markChanged("tags", .nodes, how)
+            return draft.markChanged("tags", .nodes, how)
         }
         switch tags.values.compactMap({ $0.dropFirst().first.flatMap { Int($0) } }).min() {
-        case nil: it.set("shards", "nodes")
+        case nil: draft.set("shards", "nodes")
         case 1?: break
         case let count?:
-            it.set("shards", .of(count))
-            it.markChanged(
+            draft.set("shards", .of(count))
+            draft.markChanged(
                 "tags",
                 .nodes,
                 "it runs as \(count) shards, and one node may get several of them"
@@ -134,70 +140,70 @@ package enum DkronJob {
         }
     }
 
-    private static func readShell(_ it: inout Translation) {
-        it.markMapped("executor", to: "shell")
-        it.markMapped(config + "shell", to: "shell")
-        if it[config + "command"] == nil {
-            it.refuse(config + "command", "this is missing")
-        } else if it[config + "shell"]?.isOn == true {
-            it.map(config + "command", as: "shell.command")
+    private static func readShell(_ draft: inout Translation) {
+        draft.markMapped("executor", to: "shell")
+        draft.markMapped(config + "shell", to: "shell")
+        if draft[config + "command"] == nil {
+            draft.refuse(config + "command", "this is missing")
+        } else if draft[config + "shell"]?.isOn == true {
+            draft.map(config + "command", as: "shell.command")
         } else {
-            it.map(config + "command", as: "shell.argv") {
+            draft.map(config + "command", as: "shell.argv") {
                 try CommandParser.argv(CommandParser.split($0.scalar ?? ""))
             }
         }
-        it.map(config + "env", as: "shell.environment") { list in
+        draft.map(config + "env", as: "shell.environment") { list in
             let entries = (list.scalar ?? "").split(separator: ",")
             return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))
         }
-        it.set("shell.environment." + nameVariable, .string(it.job.title))
+        draft.set("shell.environment." + nameVariable, .string(draft.job.title))
         // Paths are relative to `/`, where Dkron's own systemd unit and image start it.
-        it.map(config + "cwd", as: "shell.directory") {
+        draft.map(config + "cwd", as: "shell.directory") {
             .of($0.scalar.map { "/" + $0.trimmingPrefix("/") })
         }
-        it.map(config + "timeout", as: "timeout", Quantity.duration)
-        it.map(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
-        it.map(config + "payload", as: "shell.input") { payload in
+        draft.map(config + "timeout", as: "timeout", Quantity.duration)
+        draft.map(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
+        draft.map(config + "payload", as: "shell.input") { payload in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
                 throw Untranslatable("the payload must be Base64-encoded UTF-8 text")
             }
             return .string(text)
         }
-        let userAndGroup = it[config + "su"]?.scalar ?? ""
+        let userAndGroup = draft[config + "su"]?.scalar ?? ""
         let names = userAndGroup.split(separator: ":", omittingEmptySubsequences: false)
-        it.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
+        draft.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
         if Set(names).count > 1 {
             let how = "the group is ignored; the user's own groups apply"
-            it.markChanged(config + "su", .user, how)
+            draft.markChanged(config + "su", .user, how)
         }
     }
 
-    private static func readHTTP(_ it: inout Translation) {
-        it.markMapped("executor", to: "http")
-        if it[config + "url"] == nil { it.refuse(config + "url", "this is missing") }
-        it.map(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
-        it.map(config + "url", as: "http.url", ForeignURL.template)
-        it.map(config + "body", as: "http.body") { .escapingBraces($0.scalar ?? "") }
-        it.map(config + "headers", as: "http.headers") { text in
+    private static func readHTTP(_ draft: inout Translation) {
+        draft.markMapped("executor", to: "http")
+        if draft[config + "url"] == nil { draft.refuse(config + "url", "this is missing") }
+        draft.map(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
+        draft.map(config + "url", as: "http.url", ForeignURL.template)
+        draft.map(config + "body", as: "http.body") { .escapingBraces($0.scalar ?? "") }
+        draft.map(config + "headers", as: "http.headers") { text in
             guard let lines = JSON.parseIfValid(Array((text.scalar ?? "").utf8))?.array else {
                 throw Untranslatable(#"write a list such as ["Accept: text/plain"]"#)
             }
             let headers = try CommandParser.mapping(lines.compactMap(\.string), by: ":")
             return headers.isEmpty ? .null : .object(headers.mapValues(Value.escapingBraces))
         }
-        it.set("timeout", "30s")
-        it.map(seconds: config + "timeout", as: "timeout")
-        it.map(config + "expectCode", as: "http.expect") { codes in
+        draft.set("timeout", "30s")
+        draft.map(seconds: config + "timeout", as: "timeout")
+        draft.map(config + "expectCode", as: "http.expect") { codes in
             .array((codes.scalar ?? "").split(separator: ",").map { .of(Int($0.trimmed) ?? 0) })
         }
-        it.map(config + "expectBody", as: SpecPath.expectedBody)
-        for (key, target) in tlsFiles { it.map(config + key, as: target) }
-        it.markLost(
+        draft.map(config + "expectBody", as: SpecPath.expectedBody)
+        for (key, target) in tlsFiles { draft.map(config + key, as: target) }
+        draft.markLost(
             ifOn: [config + "tlsNoVerifyPeer"],
             .request,
             "certificates are always checked; give their certificate authority in tlsRootCAsFile"
         )
-        it.ignore([config + "debug"], "the response is in the run's log")
+        draft.ignore([config + "debug"], "the response is in the run's log")
     }
 }

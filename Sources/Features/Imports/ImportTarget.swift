@@ -25,9 +25,11 @@ package struct ImportTarget {
     package func checkConflicts(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
         guard job.refusal == nil else { return }
         let present = jobs[job.name]
-        let isOwn = present?.spec.texts("labels").contains(kind.label) == true
-        if isOwn || present?.pause != nil { job.isExistingPaused = present?.pause != nil }
-        if present != nil, !isOwn, !overwrites {
+        let isFromEarlierImport = present?.spec.texts("labels").contains(kind.label) == true
+        if isFromEarlierImport || present?.pause != nil {
+            job.isExistingPaused = present?.pause != nil
+        }
+        if present != nil, !isFromEarlierImport, !overwrites {
             job.fields["name"] = .refused(
                 "another job has this name; add --prefix, or --yes to overwrite"
             )
@@ -39,6 +41,7 @@ package struct ImportTarget {
                 "job/\(other) already has this XXL-JOB id; use another tenant"
             )
         }
+        // An existing job that lacks the field does not acquire the default.
         for name in Set(defaults.keys).subtracting(job.dropped)
         where job.spec[name] == nil && (present == nil || present?.spec[name] != nil) {
             job.fields["tenant." + name] = .changed(
@@ -46,7 +49,9 @@ package struct ImportTarget {
                 "it inherits the tenant's default \(name)"
             )
         }
-        if let present, isOwn { job.spec = kind.ownedFields.merge(job.spec, into: present.spec) }
+        if let present, isFromEarlierImport {
+            job.spec = kind.ownedFields.merge(job.spec, into: present.spec)
+        }
     }
 
     /// Refuses a job that must stay paused for review if its current pause would expire by itself.

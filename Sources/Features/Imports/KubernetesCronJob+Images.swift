@@ -25,30 +25,30 @@ extension KubernetesCronJob {
     private static let standardGrace: Value = "30s"
 
     /// Copies the Pod template unchanged.
-    static func readTemplate(_ it: inout Translation, for cluster: String) {
-        it.set("pod.cluster", .string(cluster))
-        it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.defaultName))
-        it.infer("pod.namespace: default, since none is set", fromMissing: "metadata.namespace")
-        it.markMapped("metadata.namespace", to: "pod.namespace")
-        it.set(SpecPath.killGrace, standardGrace)
-        it.map(job + "template.spec", as: "pod.spec") { spec in
+    static func readTemplate(_ draft: inout Translation, for cluster: String) {
+        draft.set("pod.cluster", .string(cluster))
+        draft.set("pod.namespace", draft["metadata.namespace"] ?? .string(PodSite.defaultName))
+        draft.infer("pod.namespace: default, since none is set", fromMissing: "metadata.namespace")
+        draft.markMapped("metadata.namespace", to: "pod.namespace")
+        draft.set(SpecPath.killGrace, standardGrace)
+        draft.map(job + "template.spec", as: "pod.spec") { spec in
             .object((spec.object ?? [:]).filter { $0.key != "restartPolicy" })
         }
-        it.markMapped(job + "template.metadata", to: "pod")
+        draft.markMapped(job + "template.metadata", to: "pod")
         for name in ["labels", "annotations"] {
-            it.map(job + "template.metadata." + name, as: "pod." + name)
+            draft.map(job + "template.metadata." + name, as: "pod." + name)
         }
-        if it[job + "completionMode"] == "Indexed", it.job.spec["shards"] == nil {
-            it.set("pod.environment.JOB_COMPLETION_INDEX", "0")
+        if draft[job + "completionMode"] == "Indexed", draft.job.spec["shards"] == nil {
+            draft.set("pod.environment.JOB_COMPLETION_INDEX", "0")
         }
-        let annotations = it[job + "template.metadata.annotations"]
+        let annotations = draft[job + "template.metadata.annotations"]
         if let name = annotations?["kubectl.kubernetes.io/default-container"],
-            it[pod + "containers"]?.array?.contains(where: { $0["name"] == name }) == true
+            draft[pod + "containers"]?.array?.contains(where: { $0["name"] == name }) == true
         {
-            it.set("pod.container", name)
+            draft.set("pod.container", name)
         }
-        let main = it.job.spec.text(at: "pod.container").map { "container \($0.sanitized)" }
-        it.markLost(
+        let main = draft.job.spec.text(at: "pod.container").map { "container \($0.sanitized)" }
+        draft.markLost(
             [pod + "containers.1"],
             .outcome,
             """
@@ -56,75 +56,79 @@ extension KubernetesCronJob {
             another
             """
         )
-        readDisruptionPolicy(&it)
-        let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
-        if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
+        readDisruptionPolicy(&draft)
+        let jobLabelEndings = ["job-name']", "controller-uid']", "job-completion-index']"]
+        if draft.job.spec.allStrings.contains(where: {
+            jobLabelEndings.contains(where: $0.hasSuffix)
+        }) {
             let how = "the Pod reads a label that only a Kubernetes Job sets"
-            it.markChanged(pod + "containers", .variables, how)
+            draft.markChanged(pod + "containers", .variables, how)
         }
     }
 
     /// Sets `node_loss` to what the Job does after an eviction, which by default is to retry.
-    private static func readDisruptionPolicy(_ it: inout Translation) {
+    private static func readDisruptionPolicy(_ draft: inout Translation) {
         let path = job + "podFailurePolicy"
-        let rules = it[path]?.items("rules").map(FailureRule.init) ?? []
+        let rules = draft[path]?.items("rules").map(FailureRule.init) ?? []
         let rule = rules.first { $0.disruptions.contains(true) }
         let most = Limits.nodeLossRetries.upperBound
+        let action: FailureRule.Action? = if let rule { rule.action } else { .count }
         let count =
-            switch rule == nil ? .count : rule?.action {
+            switch action {
             case .ignore: most
-            case .count: min(most, it.job.spec["retries"]?.count("limit") ?? 0)
+            case .count: min(most, draft.job.spec["retries"]?.count("limit") ?? 0)
             case nil: 0
             }
-        it.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
-        if rules.count == 1, rule?.disruptions.contains(false) == false {
-            it.markMapped(path, to: SpecPath.nodeLoss)
+        draft.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
+        if rules.count == 1, let rule, !rule.disruptions.contains(false) {
+            draft.markMapped(path, to: SpecPath.nodeLoss)
         } else {
-            it.markLost([path], .outcome, "only a rule for DisruptionTarget is imported")
+            draft.markLost([path], .outcome, "only a rule for DisruptionTarget is imported")
         }
     }
 
     /// Translates the Pod's container into a container task.
-    static func readImage(_ it: inout Translation, _ expansion: inout KubernetesExpansion) {
-        it.map(container + "image", as: "container.image")
+    static func readImage(_ draft: inout Translation, _ expansion: inout KubernetesExpansion) {
+        draft.map(container + "image", as: "container.image")
         for (path, target) in [("command", "entrypoint"), ("args", "argv")] {
-            it.map(container + path, as: "container." + target) { words in
+            draft.map(container + path, as: "container." + target) { words in
                 .of((words.array ?? []).map { expansion.text(of: $0) })
             }
         }
-        let image = ImageName(it[container + "image"]?.string ?? "")
-        if image?.reference.hasSuffix(":latest") == true { it.set("container.pull", "always") }
-        it.map(
+        let image = ImageName(draft[container + "image"]?.string ?? "")
+        if image?.reference.hasSuffix(":latest") == true { draft.set("container.pull", "always") }
+        draft.map(
             container + "imagePullPolicy",
             as: "container.pull",
             from: ["Always": "always", "IfNotPresent": "missing", "Never": "never"]
         )
-        it.map(pod + "hostNetwork", as: "container.network") { $0.isOn ? "host" : .null }
-        if it[pod + "terminationGracePeriodSeconds"] == nil {
-            it.set(SpecPath.killGrace, standardGrace)
+        draft.map(pod + "hostNetwork", as: "container.network") { $0.isOn ? "host" : .null }
+        if draft[pod + "terminationGracePeriodSeconds"] == nil {
+            draft.set(SpecPath.killGrace, standardGrace)
         }
-        it.markLost(
+        draft.markLost(
             [container + "workingDir"],
             .image,
             "the directory is not created if the image lacks it"
         )
-        it.markLost([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
-        it.markLost(
+        let reason = "each node has to sign in to the registry"
+        draft.markLost([pod + "imagePullSecrets"], .image, reason)
+        draft.markLost(
             [pod + "volumes", container + "volumeMounts"],
             .image,
             "volumes are not imported; set container.mounts"
         )
         // This overrides the difference recorded for a job that loses its image.
-        it.markMapped(container + "resources", to: "container")
-        it.markLost(
+        draft.markMapped(container + "resources", to: "container")
+        draft.markLost(
             [container + "resources"],
             .limits,
             "limits are not imported; set container.limits"
         )
-        it.markLost(ifOn: [pod + "hostPID"], .image, "the task sees only its own processes")
-        if it[job + "completionMode"] == "Indexed" {
+        draft.markLost(ifOn: [pod + "hostPID"], .image, "the task sees only its own processes")
+        if draft[job + "completionMode"] == "Indexed" {
             let why = "only a Pod gets a completion index; add --cluster NAME"
-            it.refuse(job + "completionMode", why)
+            draft.refuse(job + "completionMode", why)
         }
     }
 }

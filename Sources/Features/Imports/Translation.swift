@@ -148,15 +148,16 @@ struct Translation {
     /// Returns the job, with the outcome `other` for every field that no rule handled.
     func finished(other: ImportedJob.FieldOutcome = .changed(.unknown, unknown)) -> ImportedJob {
         var job = job
-        let entered = Set(
+        let parentsOfHandled = Set(
             job.fields.keys.flatMap { path in
                 path.indices.filter { path[$0] == "." }.prefix(12).map { String(path[..<$0]) }
             }
         )
         func visit(_ value: Value, _ path: String) {
             guard !value.isBlank, job.fields[path] == nil else { return }
-            guard entered.contains(path), value.scalar == nil else {
-                return job.fields[path] = other
+            guard parentsOfHandled.contains(path), value.scalar == nil else {
+                job.fields[path] = other
+                return
             }
             for (name, member) in value.object ?? [:] { visit(member, "\(path).\(name)") }
             for (index, item) in (value.array ?? []).enumerated() {

@@ -37,8 +37,8 @@ package enum XXLJob {
     /// for jobs whose app is otherwise unknown.
     static func translate(_ rows: [Value], apps: [String: String]) -> [ImportedJob] {
         let rows = rows.map(camelCased)
-        let others = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
-        let groups = Dictionary(others.map { ($0.text(at: "id") ?? "", $0) }) { $1 }
+        let groupRows = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
+        let groups = Dictionary(groupRows.map { ($0.text(at: "id") ?? "", $0) }) { $1 }
         let apps = groups.compactMapValues(app(in:)).merging(apps) { $1 }
         let sources = rows.filter { $0["jobGroup"] != nil || $0["executorHandler"] != nil }
         var jobs = sources.map { row in
@@ -58,24 +58,27 @@ package enum XXLJob {
         }
         for (parent, row) in sources.enumerated() {
             let ids = (row.text(at: "childJobId") ?? "").split(separator: ",").map(\.trimmed)
-            let left = ids.filter { id in
+            var unlinked: [Substring] = []
+            for id in ids {
                 // A child with its own schedule or another parent would end up waiting for both.
                 guard let child = sources.firstIndex(where: { $0.text(at: "id") == String(id) }),
                     jobs[child].spec["after"] == nil,
                     jobs[child].isPaused || jobs[child].spec["schedule"] == nil
-                else { return true }
+                else {
+                    unlinked.append(id)
+                    continue
+                }
                 jobs[child].follow(.string(jobs[parent].name))
-                return false
             }
             guard !ids.isEmpty else { continue }
             jobs[parent].fields["childJobId"] =
-                left.isEmpty
+                unlinked.isEmpty
                 ? .imported("after, in the child job")
                 : .changed(
                     .chain,
                     """
                     this job will not start these child jobs, which are missing or have another \
-                    trigger too: \(left.joined(separator: ", "))
+                    trigger too: \(unlinked.joined(separator: ", "))
                     """
                 )
         }
@@ -87,83 +90,90 @@ package enum XXLJob {
         let id = source.text(at: "id") ?? ""
         let handler = source.text("executorHandler")
         let name = [ForeignName.slug(handler.lowercased()), id].filter { !$0.isEmpty }
-        var it = Translation(source, title: "\(id) \(handler)", name: name.joined(separator: "-"))
-        it.map("id", as: "executor.id") { .of(try $0.wholeNumber(in: 1...Int(Int32.max))) }
+        var draft = Translation(
+            source,
+            title: "\(id) \(handler)",
+            name: name.joined(separator: "-")
+        )
+        draft.map("id", as: "executor.id") { .of(try $0.wholeNumber(in: 1...Int(Int32.max))) }
         let group = source.text(at: "jobGroup") ?? ""
-        it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
-        for path in ["jobGroup", "appname", "appName"] { it.markMapped(path, to: "executor.app") }
+        draft.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
+        for path in ["jobGroup", "appname", "appName"] {
+            draft.markMapped(path, to: "executor.app")
+        }
         if app == nil {
             let how = "the job's app is unknown; pass --app \(group)=APPNAME"
-            it.markChanged("jobGroup", .executors, how)
+            draft.markChanged("jobGroup", .executors, how)
         }
-        it.map("jobDesc", as: "description")
-        it.map("author", as: "owner")
-        it.map("executorHandler", as: "executor.handler")
-        it.map("executorParam", as: "executor.param")
-        it.pause(if: it["triggerStatus"]?.scalar == "0", by: "triggerStatus")
-        it.set("misfire", "skip")
-        it.map(
+        draft.map("jobDesc", as: "description")
+        draft.map("author", as: "owner")
+        draft.map("executorHandler", as: "executor.handler")
+        draft.map("executorParam", as: "executor.param")
+        draft.pause(if: draft["triggerStatus"]?.scalar == "0", by: "triggerStatus")
+        draft.set("misfire", "skip")
+        draft.map(
             "misfireStrategy",
             as: "misfire",
             from: ["DO_NOTHING": "skip", "FIRE_ONCE_NOW": "latest"]
         )
-        it.set("overlap", "queue")
-        it.map("executorBlockStrategy", as: "overlap", from: overlaps)
-        if it.job.spec["overlap"] == "queue" {
-            it.markMapped(
+        draft.set("overlap", "queue")
+        draft.map("executorBlockStrategy", as: "overlap", from: overlaps)
+        if draft.job.spec["overlap"] == "queue" {
+            draft.markMapped(
                 "executorBlockStrategy",
                 to: "overlap, which queues at most one scheduled run"
             )
         }
-        readSchedule(&it)
-        if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {
-            it.map("executorRouteStrategy", as: "shards") { _ in "executors" }
+        readSchedule(&draft)
+        if draft["executorRouteStrategy"] == "SHARDING_BROADCAST" {
+            draft.map("executorRouteStrategy", as: "shards") { _ in "executors" }
         } else {
-            it.map("executorRouteStrategy", as: "executor.pick", from: picks)
+            draft.map("executorRouteStrategy", as: "executor.pick", from: picks)
         }
-        it.map(seconds: "executorTimeout", as: "timeout")
-        it.map(retries: "executorFailRetryCount")
-        it.markLost(["alarmEmail"], .alerts, Translation.alerts)
-        requireHandler(handler, &it)
-        it.ignore(
+        draft.map(seconds: "executorTimeout", as: "timeout")
+        draft.map(retries: "executorFailRetryCount")
+        draft.markLost(["alarmEmail"], .alerts, Translation.alerts)
+        requireHandler(handler, &draft)
+        draft.ignore(
             ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
             Translation.state
         )
-        return it.finished()
+        return draft.finished()
     }
 
     /// Refuses a job that has no handler, or whose code XXL-JOB itself stores (a GLUE job).
-    private static func requireHandler(_ handler: String, _ it: inout Translation) {
-        it.markMapped("glueType", to: "executor")
-        if (it["glueType"] ?? "BEAN") != "BEAN" {
-            it.refuse("glueType", "Rota sends no code to executors; write a handler or a shell job")
+    private static func requireHandler(_ handler: String, _ draft: inout Translation) {
+        draft.markMapped("glueType", to: "executor")
+        if (draft["glueType"] ?? "BEAN") != "BEAN" {
+            let reason = "Rota sends no code to executors; write a handler or a shell job"
+            draft.refuse("glueType", reason)
         } else if handler.isEmpty {
-            it.refuse("executorHandler", "this is missing")
+            draft.refuse("executorHandler", "this is missing")
         }
-        it.ignore(
+        draft.ignore(
             ["glueSource", "glueRemark", "glueUpdatetime"],
             "only XXL-JOB's GLUE jobs use this field"
         )
     }
 
-    private static func readSchedule(_ it: inout Translation) {
-        it.markMapped("scheduleType", to: "schedule")
-        let path = it["jobCron"] == nil ? "scheduleConf" : "jobCron"
-        switch it["scheduleType"]?.scalar ?? (it[path] == nil ? "NONE" : "CRON") {
-        case "NONE": it.ignore([path], "the job has no schedule")
-        case _ where it[path] == nil: it.refuse(path, "this is missing")
+    private static func readSchedule(_ draft: inout Translation) {
+        draft.markMapped("scheduleType", to: "schedule")
+        let path = draft["jobCron"] == nil ? "scheduleConf" : "jobCron"
+        switch draft["scheduleType"]?.scalar ?? (draft[path] == nil ? "NONE" : "CRON") {
+        case "NONE": draft.ignore([path], "the job has no schedule")
+        case _ where draft[path] == nil: draft.refuse(path, "this is missing")
         case "CRON":
-            it.map(path, as: "schedule") { .string(try schedule(ofQuartz: $0.scalar ?? "")) }
+            draft.map(path, as: "schedule") { .string(try schedule(ofQuartz: $0.scalar ?? "")) }
         case "FIX_RATE":
-            it.map(path, as: "schedule") {
+            draft.map(path, as: "schedule") {
                 .string("@every \(try $0.wholeNumber(in: 1...366 * 86_400))s")
             }
         case "FIX_DELAY":
-            it.map(seconds: path, as: SpecPath.cooldown)
-            it.set(fixedDelay: it.job.spec.text(SpecPath.cooldown))
+            draft.map(seconds: path, as: SpecPath.cooldown)
+            draft.set(fixedDelay: draft.job.spec.text(SpecPath.cooldown))
         case let other:
             let why = "\(other.quoted) is not supported; use NONE, CRON, FIX_RATE or FIX_DELAY"
-            it.refuse("scheduleType", why)
+            draft.refuse("scheduleType", why)
         }
     }
 

@@ -35,11 +35,11 @@ struct ForeignImport: CommandHandler {
             session.print(format.text(ofAll: manifests) ?? "")
             session.printPreviews(ofPlanned: manifests)
         } else {
-            let account = ["jobs": Value.array(plan.jobs.map(\.report))]
+            let jobReports = ["jobs": Value.array(plan.jobs.map(\.report))]
             if manifests.isEmpty {
-                session.print(format.text(of: .object(account), as: []) ?? "")
+                session.print(format.text(of: .object(jobReports), as: []) ?? "")
             } else {
-                code = try await applier.apply(manifests, adding: account)
+                code = try await applier.apply(manifests, adding: jobReports)
             }
         }
         return manifests.count < plan.jobs.count ? .failed : code
@@ -64,7 +64,7 @@ struct ForeignImport: CommandHandler {
             target.checkConflicts(&jobs[index], of: kind, overwrites: overwrites)
         }
         jobs.refuseOrphans()
-        try await checkByDryRun(about: &jobs)
+        try await checkByDryRun(&jobs)
         for index in jobs.indices { target.checkPause(of: &jobs[index]) }
         await NodeNotice.warnIfUnknown(try SpecDocument.selector(given), session)
     }
@@ -76,20 +76,21 @@ struct ForeignImport: CommandHandler {
     ///
     /// Also omits the pause from each job that already exists with the same task on the same nodes.
     /// Such a job is either still paused or was resumed by a user, and must keep that state.
-    private func checkByDryRun(about jobs: inout [ImportedJob]) async throws(Failure) {
+    private func checkByDryRun(_ jobs: inout [ImportedJob]) async throws(Failure) {
         var unpaused = jobs
         for index in unpaused.indices { unpaused[index].accepted = Set(Difference.allCases) }
         var acceptedItems: [Value] = []
-        var known: Set<String> = []
+        var keepingTask: Set<String> = []
         var batches = [jobs.parentsFirst.filter { jobs[$0].refusal == nil }[...]]
         if let refusal = ApplySize.refusal(of: batches[0].map { jobs[$0].manifest }) {
             throw refusal
         }
+        // Halve each rejected batch until only the rejected job is left.
         while let batch = batches.popLast(), let first = batch.first {
             let items = acceptedItems + batch.map { unpaused[$0].manifest }
             do throws(Failure) {
                 let plan = try await applier.dryRun(items)
-                known = Set(plan.results.filter(\.keepsTask).map(\.name))
+                keepingTask = Set(plan.results.filter(\.keepsTask).map(\.name))
                 acceptedItems = items
             } catch {
                 guard error.isAboutManifests else { throw error }
@@ -101,7 +102,7 @@ struct ForeignImport: CommandHandler {
                 }
             }
         }
-        for index in jobs.indices where known.contains(jobs[index].name) {
+        for index in jobs.indices where keepingTask.contains(jobs[index].name) {
             jobs[index] = unpaused[index]
         }
     }
@@ -120,8 +121,8 @@ struct ForeignImport: CommandHandler {
         // An instance of a systemd template unit has no file of its own.
         let isInstance =
             path.hasSuffix(".timer") && path.split(separator: "/").last?.contains("@") == true
-        let isInPlace = kind == .systemd && (disk.isFolder(path) || isInstance)
-        let bytes = isInPlace ? nil : try session.system.input(path)
+        let isReadByImporter = kind == .systemd && (disk.isFolder(path) || isInstance)
+        let bytes = isReadByImporter ? nil : try session.system.input(path)
         let plan: ImportKind.Plan
         do {
             let text = try bytes.map { try TextFileDecoder.read($0) }
@@ -195,9 +196,10 @@ struct ForeignImport: CommandHandler {
 extension Failure {
     /// Whether the manifests caused the failure, so that a subset of them might be accepted.
     fileprivate var isAboutManifests: Bool {
-        newTenant == nil
-            && (!errors.isEmpty || [400, 404, 409, 422].contains(response?.count("status"))
-                || response?.text("type").hasSuffix(Problem.Kind.quota.rawValue) == true)
+        guard newTenant == nil else { return false }
+        let isOverQuota = response?.text("type").hasSuffix(Problem.Kind.quota.rawValue) == true
+        let isRejected = [400, 404, 409, 422].contains(response?.count("status"))
+        return !errors.isEmpty || isRejected || isOverQuota
     }
 }
 
@@ -205,8 +207,8 @@ extension AppliedView.Result {
     /// Whether the job already exists and keeps its task, secrets and node selector.
     fileprivate var keepsTask: Bool {
         let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
-        let decisive = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]
-        return action == .unchanged
-            || action == .update && !changed.contains { decisive.contains(String($0)) }
+        let taskFields = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]
+        let changesTask = changed.contains { taskFields.contains(String($0)) }
+        return action == .unchanged || (action == .update && !changesTask)
     }
 }

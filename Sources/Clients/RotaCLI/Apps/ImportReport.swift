@@ -19,6 +19,7 @@ struct ImportReport {
     /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
     /// readers.
     func text(showsAllFields: Bool) -> String {
+        // Jobs whose behaviour changes come first, then refused jobs, then the rest.
         func rank(_ job: ImportedJob) -> Int {
             job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0
         }
@@ -66,7 +67,7 @@ struct ImportReport {
     }
 
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
-        let fields = job.fields.compactMap { path, outcome -> (Int, String, String)? in
+        let fields = job.fields.compactMap { path, outcome -> (rank: Int, path: String, String)? in
             let path = path.sanitized
             return switch outcome {
             case .refused(let why): (0, path, styler.apply(.bad, "refused: ") + why.sanitized)
@@ -76,7 +77,7 @@ struct ImportReport {
             case .imported(let target): showsAllFields ? (3, path, "→ " + target.sanitized) : nil
             }
         }.sorted(by: <)
-        guard let longest = fields.map(\.1.count).max() else { return [] }
+        guard let longest = fields.map(\.path.count).max() else { return [] }
         let width = min(Self.pathWidthLimit, longest)
         return [heading(of: job)]
             + fields.map { _, path, detail in

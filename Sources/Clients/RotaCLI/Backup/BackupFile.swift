@@ -134,17 +134,19 @@ struct BackupReader {
                 throw damaged("It is truncated after \(file.offset) bytes.")
             }
             guard let tree = Wire.value(line) else {
+                // Only the last line, which holds the checksum, is not JSON.
                 guard line == checksum.lastLine, try self.line().isEmpty else {
                     throw damaged("Its checksum does not match its contents.")
                 }
-                return offsets += jobs + timers
+                offsets += jobs + timers
+                return
             }
             checksum.add(line)
             let page = BackupPage(lenient: tree)
             summary.add(page)
             let contents = page.contents
-            if line.count > BackupFile.usualLineLimit, (contents.objects ?? contents.ledger) != nil
-            {
+            let hasObjectsOrLedger = contents.objects != nil || contents.ledger != nil
+            if line.count > BackupFile.usualLineLimit, hasObjectsOrLedger {
                 largeOffsets.append(offset)
             }
             if head.value == .null {

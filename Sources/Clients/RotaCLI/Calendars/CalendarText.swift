@@ -70,7 +70,8 @@ struct YearPage {
         let name = Self.months[month - 1]
         let title = styler.apply(.bold, name) + Self.padding(after: name.count)
         let dates = allDates(ofMonth: month)
-        var cells = Array(repeating: "  ", count: dates.first.map { ($0.weekday + 6) % 7 } ?? 0)
+        let daysAfterMonday = dates.first.map { ($0.weekday + 6) % 7 } ?? 0
+        var cells = Array(repeating: "  ", count: daysAfterMonday)
         for date in dates {
             let number = (date.day < 10 ? " " : "") + "\(date.day)"
             cells.append(days.contains(date) ? number : styler.apply(.dim, " ·"))

@@ -8,7 +8,7 @@ internal import Vocabulary
 struct AttentionSection: CommandHandler {
     let session: Session
 
-    /// The number of jobs from which on those with one known cause share a line.
+    /// If at least this many jobs have the same known cause, they share a line.
     private static let foldCount = 3
 
     /// Prints the problems of one job, if it has any.
@@ -50,18 +50,20 @@ struct AttentionSection: CommandHandler {
 
     /// Replaces the problems of a tenant's jobs that have one known cause by a single item.
     private static func folding(_ items: [AttentionView]) -> [AttentionView] {
-        func key(_ item: AttentionView) -> [String?]? {
+        func groupKey(_ item: AttentionView) -> [String?]? {
             // A job's problem has an upstream job's as its cause only within one chain.
             guard !item.job.isEmpty, item.silence == nil, item.cause?.known?.isOfJob == false else {
                 return nil
             }
             return [item.tenant, item.cause?.text, item.kind.text]
         }
-        let groups = Dictionary(grouping: items, by: key)
+        let groups = Dictionary(grouping: items, by: groupKey)
         return items.compactMap { item in
-            guard let group = key(item).flatMap({ groups[$0] }), group.count >= foldCount else {
+            guard let group = groupKey(item).flatMap({ groups[$0] }), group.count >= foldCount
+            else {
                 return item
             }
+            // The folded item takes the place of the group's first.
             guard group[0].job == item.job else { return nil }
             let names = group.map(\.job).listed(atMost: 10)
             var folded = AttentionView()
@@ -86,10 +88,10 @@ struct AttentionSection: CommandHandler {
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, items).map { name, item in
             let annotations = annotations(of: item).joined(separator: "; ").sanitized
-            let other = isOfAllTenants ? item.tenant : given.text(GlobalOption.tenant)
+            let tenant = isOfAllTenants ? item.tenant : given.text(GlobalOption.tenant)
             let summary = item.summaryWithoutHint.sanitized
-            let hint = item.hint.sanitized.inTenant(other)
-            let end =
+            let hint = item.hint.sanitized.inTenant(tenant)
+            let logLine =
                 item.run.flatMap { lastLines[$0] }.map {
                     "\n      \($0.withoutColours.sanitized)\n"
                 } ?? "\n"
@@ -97,7 +99,7 @@ struct AttentionSection: CommandHandler {
                 + name.rightPadded(to: width) + "  "
                 + times.localized(summary)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
-                + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
+                + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + logLine
         }.joined()
     }
 

@@ -50,13 +50,13 @@ struct Contexts: CommandHandler {
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) is not a valid name. Use only a-z 0-9 . _ / -")
         }
-        let named = try given.text(GlobalOption.url).map(ClusterContext.urls)
+        let givenURLs = try given.text(GlobalOption.url).map(ClusterContext.urls)
         let invited = try await Invitations.accept(
             given.text(Self.invitation),
-            orAsk: named ?? [],
+            orAsk: givenURLs ?? [],
             in: session.system
         )
-        guard let urls = named ?? invited.map({ [$0.url] }) else {
+        guard let urls = givenURLs ?? invited.map({ [$0.url] }) else {
             throw .usage(
                 "--url is missing: the URLs of the masters",
                 next: "rota context add \(name) --url https://m1:8470"
@@ -105,10 +105,10 @@ struct Contexts: CommandHandler {
             let known = try existingName(in: file)
             name = known
             context = file.contexts[known] ?? context
-            hasToken = (context.token ?? context.tokenFile) != nil
+            hasToken = context.token != nil || context.tokenFile != nil
         }
-        let learned = given.argument("NAME") != nil || session.settings.learnsMasters
-        let others = learned ? KnownMasters(of: context, in: session.system)?.recall() ?? [] : []
+        let learns = given.argument("NAME") != nil || session.settings.learnsMasters
+        let others = learns ? KnownMasters(of: context, in: session.system)?.recall() ?? [] : []
         let facts = FactSheet([
             "context": name ?? "none",
             "masters": (context.shownURLs + others).joined(separator: ", "),

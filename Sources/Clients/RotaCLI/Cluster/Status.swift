@@ -40,6 +40,7 @@ struct Status: CommandHandler {
         var health = isHealthy ? "all is well" : "other tenants need attention"
         if incidentCount > 0 { health = incidentCountText(incidentCount) }
         if !hasTenant { health = "no such tenant" }
+        // The highest count comes first, and equal counts are ordered by name.
         let busiest = cluster.busiestJobs.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
             .map { "\($1) of \($0)" }.joined(separator: ", ")
         let facts = [

@@ -30,8 +30,8 @@ struct CrontabImport: CommandHandler {
         if session.settings.describesWork { session.printPlan(changes) }
         guard !plan.jobs.isEmpty else { return session.printNote("There is nothing to import.") }
         let target = await ifAvailable { try await ForeignImport(session: session).target() }
-        let defaults = (target?.defaults ?? [:]).keys.filter {
-            name in plan.manifests.contains { $0["spec"]?[name] == nil }
+        let defaults = (target?.defaults ?? [:]).keys.filter { name in
+            plan.manifests.contains { $0["spec"]?[name] == nil }
         }
         if !defaults.isEmpty {
             session.printNote(

@@ -90,8 +90,9 @@ struct Chains: CommandHandler {
     ) throws(Failure) -> StartOutcome? {
         let step = graph.items.first { $0.name == job }
         if step?.isInProgress == true { return nil }
-        // A run that the graph shows is an earlier attempt.
-        guard let step, step.run == .some(nil), let state = step.end else {
+        // `run` is null if the job has no run. A run that the graph shows is an earlier attempt.
+        let hasNullRun = step?.run == .some(.none)
+        guard let step, hasNullRun, let state = step.end else {
             throw Failure(
                 .runFailed,
                 "job/\(job) did not run: its start was cancelled before a node claimed it",

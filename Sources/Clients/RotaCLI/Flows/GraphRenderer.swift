@@ -7,7 +7,7 @@ struct GraphRenderer {
     struct Job {
         let name: String
         /// The jobs that this one depends on, each with the outcome that it requires.
-        let after: [(name: String, end: String)]
+        let after: [(name: String, outcome: String)]
         let state: String
         let notes: [String]
         let column: Int
@@ -59,12 +59,11 @@ struct GraphRenderer {
     private func branches(under name: String?, indent: String) -> [(title: String, job: Job)] {
         let children = jobs.filter { parent(of: $0) == name }
         return children.flatMap { job in
-            let (connector, childIndent) =
-                name == nil
-                ? ("", "") : job.name == children.last?.name ? ("└ ", "  ") : ("├ ", "│ ")
+            let branch = job.name == children.last?.name ? ("└ ", "  ") : ("├ ", "│ ")
+            let (connector, childIndent) = name == nil ? ("", "") : branch
             let terms = job.after.map { $1 == Self.defaultOutcome ? $0 : "\($0) \($1)" }
-            let note =
-                terms.isEmpty || terms == [name] ? "" : " (after \(terms.joined(separator: ", ")))"
+            let isShownByTree = terms.isEmpty || terms == [name]
+            let note = isShownByTree ? "" : " (after \(terms.joined(separator: ", ")))"
             return [(indent + connector + job.name + note, job)]
                 + branches(under: job.name, indent: indent + childIndent)
         }

@@ -56,8 +56,9 @@ extension [RunView] {
     /// The last failed attempt that no successful attempt of its shard follows.
     var unresolvedFailure: RunView? {
         last { run in
-            run.state.known.map(RunState.failures.contains) == true
-                && last { $0.shard == run.shard }?.state.known?.isSuccessful != true
+            guard run.state.known.map(RunState.failures.contains) == true else { return false }
+            let lastOfShard = last { $0.shard == run.shard }
+            return lastOfShard?.state.known?.isSuccessful != true
         }
     }
 }

@@ -34,8 +34,8 @@ struct ScheduledTimes: CommandHandler {
             let page = try await api.get(Endpoints.jobHistory(jobs[0], query: query))
             let recent = page.items.filter { $0.at >= (from ?? .startOfTime) }
             found += recent.filter { $0.kind == .time && isWanted?($0.content) != false }
-            guard let next = page.next, next != query.page.cursor, recent.count == page.items.count
-            else { break }
+            let hasPassedStart = recent.count < page.items.count
+            guard let next = page.next, next != query.page.cursor, !hasPassedStart else { break }
             query.page = PageQuery(limit: nil, cursor: next)
         }
         session.print(
@@ -63,7 +63,7 @@ struct ScheduledTimes: CommandHandler {
         }
     }
 
-    /// Prints the first entries of `page`, with one line for each series of like ones.
+    /// Prints the first entries of `page`, with one line for each series of similar ones.
     func printRecent(_ page: JobHistoryView) {
         var lines: [HistoryEntryView] = []
         for entry in page.items.map(\.content) {
@@ -125,22 +125,22 @@ struct ScheduledTimes: CommandHandler {
 }
 
 extension HistoryEntryView {
-    private var deciding: RunView? { runs.first { $0.id == run } }
+    private var decidingRun: RunView? { runs.first { $0.id == run } }
 
     /// Whether the run of a failed time failed, timed out or was lost.
     fileprivate var failureState: OpenEnum<RunState>? {
-        guard outcome?.known == .failed, let state = deciding?.state else { return nil }
+        guard outcome?.known == .failed, let state = decidingRun?.state else { return nil }
         return state.known.map(RunState.failures.contains) == true ? state : nil
     }
 
     fileprivate var details: String {
         // Shards run on many nodes, so only that of a failed one is named.
-        let namesNode = outcome?.known == .failed || deciding?.shards == nil
-        let node = deciding.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
+        let namesNode = outcome?.known == .failed || decidingRun?.shards == nil
+        let node = decidingRun.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
         let failedShard =
-            outcome?.known == .failed && deciding?.shards != nil ? deciding?.shard : nil
+            outcome?.known == .failed && decidingRun?.shards != nil ? decidingRun?.shard : nil
         // A log ends with the reason for a stop, which need not be shown twice.
-        let lastLine = (deciding?.lastLine?.withoutColours).flatMap {
+        let lastLine = (decidingRun?.lastLine?.withoutColours).flatMap {
             reasonText?.hasPrefix($0) == true ? nil : $0
         }
         let parts: [String?] = [

@@ -49,10 +49,10 @@ struct JobReading: CommandHandler {
         if !terms.isEmpty { jobs.removeAll { !selector.matches($0.content.candidate) } }
         // A single response is already sorted; merged responses are not.
         if queries.count > 1 { jobs.sort { $0.head.name < $1.head.name } }
-        let isAll = queries == [JobsQuery()] && terms.isEmpty
-        let first =
+        let isUnfiltered = queries == [JobsQuery()] && terms.isEmpty
+        let noJobsYet =
             "There are no jobs yet.\n  Try: rota job add hello --every 1m --shell 'echo hello'"
-        let none = isAll ? first : "No job matches."
+        let none = isUnfiltered ? noJobsYet : "No job matches."
         session.print(Array(jobs.prefix(limit)), as: \.title, ifEmpty: none, table: table)
     }
 

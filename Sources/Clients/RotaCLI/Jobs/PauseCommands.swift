@@ -38,13 +38,13 @@ struct PauseCommands: CommandHandler {
         let request = { Endpoints.pauseJob($0, query: $1, body: body) }
         let jobs = try await changeAll(by: request, or: { $0.pause = body }) { job in
             let status = job.status
-            let held = status.blockedJobs.map { "; this affects \($0.joined(separator: ", "))" }
+            let affected = status.blockedJobs.map { "; this affects \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span = "from \(times.absolute(start)) until \(times.absolute(end))"
-                return "will be paused \(span)\(held ?? "")"
+                return "will be paused \(span)\(affected ?? "")"
             }
             let end = status.pause?.until.map { " until \(times.withWeekday($0))" } ?? ""
-            if let held { return "paused" + end + held }
+            if let affected { return "paused" + end + affected }
             guard let pause = status.pause, pause.parts.count > 1 else { return "paused" + end }
             return "is paused: \(pause.reasons)"
         }
@@ -90,7 +90,7 @@ struct PauseCommands: CommandHandler {
             }
             return Endpoints.resumeJob(name, query: query, body: body)
         }
-        func missedReason(_ job: JobView) -> String? {
+        func unmatchedReasonText(_ job: JobView) -> String? {
             guard let reason = body.reason, let old = before[job.head.name]?.status,
                 old.pause?.reason == job.status.pause?.reason,
                 old.pause?.parts.count == job.status.pause?.parts.count,
@@ -103,7 +103,7 @@ struct PauseCommands: CommandHandler {
         let jobs = try await changeAll(
             by: request,
             or: { $0.resume = body },
-            whyUnchanged: missedReason
+            whyUnchanged: unmatchedReasonText
         ) { job in
             let status = job.status
             let plannedText = status.plannedPauses.count.counted("planned pause")
@@ -145,10 +145,11 @@ struct PauseCommands: CommandHandler {
         session.printNote(
             "The pause interrupted the chain at job/\(job.sanitized) for \(count): \(list)"
         )
-        let isWanted =
-            isContinuing
-            || session.canPrompt
-                && ifSuccessful { try session.confirm("Continue the interrupted chains") } != nil
+        var isWanted = isContinuing
+        if !isWanted, session.canPrompt {
+            isWanted =
+                ifSuccessful { try session.confirm("Continue the interrupted chains") } != nil
+        }
         guard isWanted else {
             var overtaken = 0
             for time in interrupted where await adviseIfOvertaken(time, at: job) {
@@ -264,15 +265,16 @@ struct PauseCommands: CommandHandler {
                 previews.append(preview.response)
             }
         }
-        if let edit, let together = try await batch.commit(edit) {
+        if let edit, let committed = try await batch.commit(edit) {
             for preview in previews {
                 let document = await batch.document(after: preview.value)
                 let job = Encoded<JobView>(reading: document)
-                add(preview.content, Changed(response: job, revision: together.revision))
+                add(preview.content, Changed(response: job, revision: committed.revision))
             }
             return jobs
         }
         try await batch.oneByOne { _ in
+            // The dry runs above have already checked every job.
         } changing: { name throws(Failure) in
             let change = try await api.change(request(name, DryRunQuery()))
             add(change.response.content, change)

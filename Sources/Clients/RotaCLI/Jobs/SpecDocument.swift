@@ -95,14 +95,16 @@ enum SpecDocument {
         }
         if let length = given.text(interval) {
             let sentence = "every \(length)"
+            let looksLikeWords = length.contains(" ") || length.first?.isLetter == true
             if !isSchedule("@\(sentence)", session), DurationText.parseArgument(length) == nil,
-                length.contains(" ") || length.first?.isLetter == true
+                looksLikeWords
             {
                 throw .usage(
                     "--every takes a duration such as 5m. For a schedule in words, use --schedule "
                         + "\(sentence.sanitized.shellQuoted)"
                 )
             }
+            // A schedule cannot count in weeks, so convert them.
             let inDays = length.contains("w") ? DurationText.parseArgument(length) : nil
             return "@every \(inDays.map(DurationText.format) ?? length)"
         }

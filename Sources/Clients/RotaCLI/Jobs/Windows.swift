@@ -80,9 +80,9 @@ struct Windows: CommandHandler {
         let query = DryRunQuery(isDryRun: given.has(Self.plan))
         let window = try await api.change(Endpoints.addWindow(query: query, body: body)).response
         let names = window.paused ?? body.jobs
-        let times = [window.plan.from ?? end, end].map(session.times.absolute)
+        let bounds = [window.plan.from ?? end, end].map(session.times.absolute)
         let effect =
-            "\(ObjectNoun(.job).titles(names)) from \(times[0]) until \(times[1]); "
+            "\(ObjectNoun(.job).titles(names)) from \(bounds[0]) until \(bounds[1]); "
             + "\(window.starts.counted("start")) to \(body.catchesUp ? "catch up" : "skip")"
         if given.has(Self.plan) {
             let text = format.text(of: window.value, as: names.map { "job/\($0)" })

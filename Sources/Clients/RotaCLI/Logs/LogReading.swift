@@ -111,7 +111,8 @@ struct LogReading: CommandHandler {
         }
         var offset = start
         var nextPage = Optional(fetch(from: start, limit: Self.firstPageBytes))
-        while let page = try await nextPage.take()?.value.map(LogResponse.init).get() {
+        while let download = nextPage.take() {
+            let page = LogResponse(try await download.value.get())
             // Prefetch the next page while this one is printed.
             if let trailer = page.trailer, trailer.next > offset, trailer.next < trailer.end {
                 offset = trailer.next

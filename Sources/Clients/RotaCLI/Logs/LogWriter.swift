@@ -30,7 +30,7 @@ final class LogWriter: Sendable {
         var lastOffset: Int64 = -1
         var seenAtLast = 0
         /// How many lines at `lastOffset` were received since resuming; used to skip duplicates.
-        var skipped = 0
+        var receivedSinceResume = 0
         var count = 0
         /// The number of accepted lines that belong to a selected stream.
         var shown = 0
@@ -111,7 +111,7 @@ final class LogWriter: Sendable {
     /// Reading this also prepares the writer to skip the lines it already has at that offset.
     var resumeOffset: Int64 {
         state.withLock { state in
-            state.skipped = 0
+            state.receivedSinceResume = 0
             return max(0, state.lastOffset)
         }
     }
@@ -129,7 +129,8 @@ final class LogWriter: Sendable {
                 entries.append(entry)
                 continue
             }
-            write(entries: exchange(&entries, with: []))
+            write(entries: entries)
+            entries = []
             session.system.terminal.write(Array(bytes), to: .output)
             state.withLock { ($0.isLineOpen, $0.hasRawOutput) = (bytes.last != 0x0A, true) }
         }
@@ -154,7 +155,8 @@ final class LogWriter: Sendable {
             case .segment: break
             case .end(let closing):
                 // Flush the preceding lines before printing any note about the log.
-                print(exchange(&texts, with: []))
+                print(texts)
+                texts = []
                 state.withLock { state in
                     if closing.end == .reached(true) { state.hasEnded = true }
                     if let trailer = LogTrailer(closing) { state.trailer = trailer }
@@ -229,8 +231,8 @@ final class LogWriter: Sendable {
     private func accepts(_ offset: Int64, in state: inout State) -> Bool {
         if offset < state.lastOffset { return false }
         if offset == state.lastOffset {
-            if state.skipped < state.seenAtLast {
-                state.skipped += 1
+            if state.receivedSinceResume < state.seenAtLast {
+                state.receivedSinceResume += 1
                 return false
             }
             state.seenAtLast += 1
@@ -238,7 +240,7 @@ final class LogWriter: Sendable {
             state.lastOffset = offset
             state.seenAtLast = 1
         }
-        state.skipped = state.seenAtLast
+        state.receivedSinceResume = state.seenAtLast
         state.count += 1
         return true
     }

@@ -23,8 +23,7 @@ struct ManifestCheckReport {
             ])
         }
 
-        /// The error as one line, such as `jobs/etl.yaml: job/etl: spec/timeout: this is 1; write
-        /// …`.
+        /// The error as one line, such as `jobs/etl.yaml: job/etl: spec/timeout: …`.
         var line: String {
             // An error about a whole file or document already names the file.
             let location = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]

@@ -62,8 +62,9 @@ struct ManifestExport {
         guard !folder.isEmpty else { throw .usage("--split needs a folder name, such as export/") }
         let files = session.system.files
         // Treat an unreadable folder as not empty.
-        guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
-        else {
+        let hasOnlyHiddenFiles = files.names(in: folder)?.allSatisfy { $0.hasPrefix(".") }
+        let isEmptyOrMissing = hasOnlyHiddenFiles ?? !files.isFolder(folder)
+        guard isEmptyOrMissing else {
             throw Failure(
                 "\(folder.sanitized) is not empty",
                 why: "Its existing files would be applied along with the export. Name a new folder."

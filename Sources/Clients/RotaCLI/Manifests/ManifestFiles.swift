@@ -101,9 +101,9 @@ struct ManifestFiles {
             throw Failure("\(title) is defined in \(earlier) and again in \(path)".sanitized)
         }
         sources[title] = path
-        var beside = AttachedFiles(manifest: path, files: session.system.files)
-        let (spec, failures) = beside.resolve(manifest[.spec] ?? .null)
-        attached.formUnion(beside.paths)
+        var attachments = AttachedFiles(manifest: path, files: session.system.files)
+        let (spec, failures) = attachments.resolve(manifest[.spec] ?? .null)
+        attached.formUnion(attachments.paths)
         for var failure in failures {
             failure.what = "\(title.sanitized): \(failure.what)"
             refusals.append((path, failure))
@@ -130,10 +130,10 @@ struct ManifestFiles {
     /// A note still names them, since one may be a broken manifest. Errors are kept for the paths
     /// in `given`, which the user passed directly to `-f`.
     private mutating func dropAttachedFileErrors(except given: [String]) {
-        let excused = attached.subtracting(sources.values).subtracting(given)
-        let unread = excused.intersection(refusals.map(\.path)).sorted()
-        refusals.removeAll { excused.contains($0.path) }
-        skipped.removeAll(where: excused.contains)
+        let onlyAttached = attached.subtracting(sources.values).subtracting(given)
+        let unread = onlyAttached.intersection(refusals.map(\.path)).sorted()
+        refusals.removeAll { onlyAttached.contains($0.path) }
+        skipped.removeAll(where: onlyAttached.contains)
         guard !unread.isEmpty else { return }
         let pruneWarning =
             session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
@@ -197,18 +197,18 @@ struct ManifestFiles {
 
     /// Reports skipped files, starting with likely manifests whose jobs `--prune` would delete.
     private func reportSkipped() {
-        let alike = skipped.filter { path in
+        let likelyManifests = skipped.filter { path in
             let name = path.split(separator: "/").last.map { $0.lowercased() } ?? ""
             return Self.extensions.contains { name.contains($0) }
         }
         let isPruning = session.invocation.flag("prune")
-        if isPruning, !alike.isEmpty {
+        if isPruning, !likelyManifests.isEmpty {
             session.printNote(
                 "Not read for lack of a manifest extension, so --prune will "
-                    + "delete the jobs they define: \(Self.list(alike))"
+                    + "delete the jobs they define: \(Self.list(likelyManifests))"
             )
         }
-        let others = isPruning ? skipped.filter { !alike.contains($0) } : skipped
+        let others = isPruning ? skipped.filter { !likelyManifests.contains($0) } : skipped
         if !others.isEmpty {
             session.printNote(
                 "Not read, because the names do not end in .yaml, .yml or .json: "

@@ -22,10 +22,10 @@ struct Incidents: CommandHandler {
         // Machine-readable output and filters need ungrouped incidents.
         let isGrouped = format == .table && !given.has(RowFilter.option)
         let ids = Set(isGrouped ? all.map(\.id) : [])
-        let others = Dictionary(
-            grouping: all.filter { $0.listedAs.map(ids.contains) == true },
-            by: \.listedAs
-        )
+        func isListedUnderAnother(_ incident: Encoded<IncidentView>) -> Bool {
+            incident.listedAs.map(ids.contains) == true
+        }
+        let others = Dictionary(grouping: all.filter(isListedUnderAnother), by: \.listedAs)
         var columns = columns(times.relative)
         if session.settings.cluster.tenant == "*" {
             columns.insert(ListColumn(.fixed("TENANT")) { $0.tenant }, at: 1)
@@ -37,7 +37,7 @@ struct Incidents: CommandHandler {
             columns.insert(also, at: columns.count - 1)
         }
         try session.list(
-            all.filter { $0.listedAs.map(ids.contains) != true },
+            all.filter { !isListedUnderAnother($0) },
             in: columns,
             ifEmpty: since == nil
                 ? "No incident is open." : "No open incident began after the time in --since."

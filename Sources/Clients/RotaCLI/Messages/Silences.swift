@@ -41,10 +41,10 @@ struct Silences: CommandHandler {
         body.subject = words.joined(separator: ",")
         body.start = try session.start(of: Self.term)
         body.quiet = try request(for: Self.term, from: body.start)
-        var idle: [String] = []
-        for word in words where try await !matchesAnything(word) { idle.append(word) }
+        var unmatched: [String] = []
+        for word in words where try await !matchesAnything(word) { unmatched.append(word) }
         // A pattern may be meant for jobs that do not exist yet.
-        if let name = idle.first(where: {
+        if let name = unmatched.first(where: {
             !NamePattern($0).hasWildcard && JobSelector([$0]).isByName
         }) {
             throw Failure(.notFound, "There is no job or node \(name.quoted)")
@@ -56,7 +56,7 @@ struct Silences: CommandHandler {
         let selected = jobs.flatMap { $0.count > 0 ? "; it selects \($0.text)" : nil } ?? ""
         let done = "\(silence.title) of \(body.subject) lasts \(start)until \(end)\(selected)"
         session.report(done, silence)
-        for word in idle { session.warn("No job or node currently matches \(word.quoted).") }
+        for word in unmatched { session.warn("No job or node currently matches \(word.quoted).") }
     }
 
     func remove() async throws(Failure) {

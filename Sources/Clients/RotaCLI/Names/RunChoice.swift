@@ -33,7 +33,7 @@ package enum RunChoice: CaseIterable, Sendable {
             runs = try await Self.newest.candidates(of: word, session)
         }
         if self == .retried, let newest = runs.first,
-            let failure = try await failure(behind: newest.content, session)
+            let failure = try await failedRun(hiddenBy: newest.content, session)
         {
             runs = [failure]
         }
@@ -87,8 +87,8 @@ package enum RunChoice: CaseIterable, Sendable {
     }
 
     /// Returns the last run of the job's latest scheduled time, if it failed and `newest` did not.
-    private func failure(
-        behind newest: RunView,
+    private func failedRun(
+        hiddenBy newest: RunView,
         _ session: Session
     ) async throws(Failure) -> Encoded<RunView>? {
         // With these options, the user may well mean a successful run.

@@ -42,7 +42,8 @@ extension Session {
     }
 
     private func matchesExistingName(_ word: String, _ noun: Noun) async throws(Failure) -> Bool {
-        if case let pattern = NamePattern(word), pattern.hasWildcard {
+        let pattern = NamePattern(word)
+        if pattern.hasWildcard {
             return try await noun.names(with: pattern.literal, self).contains {
                 pattern.matches($0.word)
             }
@@ -65,9 +66,9 @@ extension Session {
         for (given, noun) in words {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word
             guard words.count == 1 || message.contains(name.lowercased()) else { continue }
-            let alike = String(name.prefix(3))
+            let beginning = String(name.prefix(3))
             let names = await ifAvailable {
-                try await noun.names(with: alike, limit: PageLimits.items, self).map(\.word)
+                try await noun.names(with: beginning, limit: PageLimits.items, self).map(\.word)
             }
             guard let names, !names.contains(name) else { continue }
             if let near = name.nearest(among: names) {

@@ -30,9 +30,8 @@ struct ObjectBatch {
         } catch {
             let status = error.response?.count("status")
             let isUnsupported = status == 405 || [.notFound, .notAllowed].contains(error.code)
-            if status == 413 || error.errors.isEmpty && isUnsupported {
-                return nil
-            }
+            let isTooLarge = status == 413
+            if isTooLarge || (isUnsupported && error.errors.isEmpty) { return nil }
             throw error.naming(names.map { ["kind": .string(noun.word), "name": .string($0)] })
         }
     }

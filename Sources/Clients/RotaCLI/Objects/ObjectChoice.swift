@@ -72,13 +72,13 @@ extension ObjectNoun {
                 chosen.append(all?.first(where: term.matches) ?? .init(name))
                 continue
             }
-            let alike: [JobSelector.Candidate] =
+            let candidates: [JobSelector.Candidate] =
                 if let all { all } else {
                     try await noun.names(with: term.pattern?.literal ?? "", session).map {
                         .init($0.word)
                     }
                 }
-            let found = alike.filter(term.matches)
+            let found = candidates.filter(term.matches)
             if found.isEmpty, case .label(let label) = term {
                 throw noun.notFound("No \(noun.word) has the label \(label.quoted)")
             }

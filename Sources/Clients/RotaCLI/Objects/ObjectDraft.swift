@@ -190,8 +190,8 @@ struct SpecMerge {
     mutating func merge(base: Value?, mine: Value?, theirs: Value?, path: String = "") -> Value? {
         if mine == theirs || theirs == base { return mine }
         if mine == base { return theirs }
-        guard let old = base == nil ? [:] : base?.object, let own = mine?.object,
-            let others = theirs?.object
+        let baseMapping = base == nil ? [:] : base?.object
+        guard let old = baseMapping, let own = mine?.object, let others = theirs?.object
         else {
             conflicts.append(Conflict(path: path, mine: mine, theirs: theirs))
             return mine

@@ -144,19 +144,19 @@ extension ObjectNoun {
         if batch.names.count > 1, !session.settings.format.isForPeople {
             try await batch.checkAll(by: check)
         }
-        let together = try await batch.commit { item in
+        let committed = try await batch.commit { item in
             item.patch = seen[item.name]?.patch
             // Otherwise the master applies the patch on top of any concurrent edit.
             if item.patch != typed { item.version = seen[item.name]?.object.head.version }
         }
         var report = ChangeReport(of: batch.names.count, session)
         defer { report.finish() }
-        if let together {
+        if let committed {
             for preview in previews {
                 let document = await batch.document(after: preview)
                 report.add("", object: document, as: title(preview.text("name")))
             }
-            return printDifference(together, seen.mapValues(\.object), session)
+            return printDifference(committed, seen.mapValues(\.object), session)
         }
         try await batch.oneByOne(checking: check) { name throws(Failure) in
             guard let (former, patch) = seen[name] else { return }
@@ -217,14 +217,14 @@ extension ObjectNoun {
         let batch = ObjectBatch(noun: self, names: objects.map(\.name), session: session)
         var report = ChangeReport(of: objects.count, session)
         defer { report.finish() }
-        let together = try await batch.commit {
+        let committed = try await batch.commit {
             ($0.version, $0.deletes) = (seen[$0.name]?.head.version, true)
         }
-        if let together {
+        if let committed {
             for name in batch.names {
                 var deleted = DeletedView(name: name)
-                deleted.revision = together.response.revision
-                let change = Changed(response: Encoded(deleted), revision: together.revision)
+                deleted.revision = committed.response.revision
+                let change = Changed(response: Encoded(deleted), revision: committed.revision)
                 report.add(title(name), "deleted", change)
             }
             return

@@ -96,10 +96,9 @@ extension SecretSpec: CommandCustomizingSpec {
     private static func edits(of noun: ObjectNoun, _ session: Session) throws(Failure) -> [String] {
         let arguments = session.invocation.values(noun.edits)
         let description = name(of: \.description) + "="
-        let isPlain = arguments.last?.hasPrefix(description) != false
-        guard isPlain,
-            !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
-        else {
+        let mayEndInValue = arguments.last?.hasPrefix(description) == false
+        let setsOtherField = arguments.contains { $0.contains("=") && !$0.hasPrefix(description) }
+        guard !mayEndInValue, !setsOtherField else {
             throw .usage(
                 "pass the secret's value on standard input, since other users can see a "
                     + "command line",

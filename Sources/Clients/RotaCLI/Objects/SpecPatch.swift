@@ -40,13 +40,13 @@ struct SpecPatch {
     func make(_ edits: [String], warn: (String) -> Void = { _ in }) throws(Failure) -> Value {
         var all: [Assignment] = []
         for edit in edits { all += try assignment(of: edit, warn: warn).leaves }
-        let outer = Set(all.flatMap { one in one.path.indices.map { one.path[..<$0] } })
+        let parentPaths = Set(all.flatMap { leaf in leaf.path.indices.map { leaf.path[..<$0] } })
         var patch = Value.object([:])
-        for one in all {
-            let hasInner = outer.contains(one.path[...])
-            if hasInner, one.value.object != nil { continue }
-            let fullPath = hasInner ? try fullPath(ofShort: one) : one.path
-            patch.set(fullPath[...], to: one.value)
+        for leaf in all {
+            let hasNestedEdit = parentPaths.contains(leaf.path[...])
+            if hasNestedEdit, leaf.value.object != nil { continue }
+            let fullPath = hasNestedEdit ? try fullPath(ofShort: leaf) : leaf.path
+            patch.set(fullPath[...], to: leaf.value)
         }
         return patch
     }

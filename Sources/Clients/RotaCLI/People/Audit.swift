@@ -29,7 +29,7 @@ struct Audit: CommandHandler {
         query.actions = given.texts(Self.actions)
         query.subjects = given.texts(Self.subjects).flatMap(Noun.possibleNames)
         query.from = since
-        var head = try await newest()
+        var head = try await newestID()
         var entries = try await api.list(
             Endpoints.audit(query: query),
             limit: given.number(RotaTable.limit) ?? (since == nil ? RotaTable.defaultLimit : .max)
@@ -42,7 +42,7 @@ struct Audit: CommandHandler {
             query.after = Int(max(head, entries.first?.id ?? 0))
             await session.system.clock.wait(.seconds(1))
             try await ignoring(.unreachable) {
-                let newest = try await newest()
+                let newest = try await newestID()
                 entries = try await api.list(Endpoints.audit(query: query))
                 head = newest
                 print(entries)
@@ -51,7 +51,7 @@ struct Audit: CommandHandler {
     }
 
     /// Returns the id of the newest entry, after which `--follow` resumes; 0 without that option.
-    private func newest() async throws(Failure) -> Int64 {
+    private func newestID() async throws(Failure) -> Int64 {
         guard given.has(Self.follow) else { return 0 }
         let query = AuditQuery { $0.page.limit = 1 }
         return try await api.get(Endpoints.audit(query: query)).more.head

@@ -27,7 +27,8 @@ struct Logins: CommandHandler {
         let token = try await approvedToken(login.proof)
         let (name, former) = try save(token)
         if let former, former.user == token.user {
-            // It would end by itself, but a user has only so many.
+            // Revoke the replaced token, as a user may have only a limited number. Keep it if
+            // other tokens were created with it.
             await bestEffort {
                 let client = try client(with: former)
                 let others = try await client.get(Endpoints.sessions()).items
@@ -116,13 +117,13 @@ struct Logins: CommandHandler {
         func isReplaceable(_ name: String) -> Bool {
             guard let context = file.contexts[name], Set(cluster.urls).isSubset(of: context.urls)
             else { return false }
-            return context.tokenFile == nil
-                && context.token.map { PersonalToken($0) != nil } ?? true
+            let hasServiceToken = context.token.map { PersonalToken($0) == nil } ?? false
+            return context.tokenFile == nil && !hasServiceToken
         }
-        let own = String(token.user.prefix { $0 != "@" && $0 != "+" })
-        let candidates = [session.settings.contextName, own].compactMap(\.self)
+        let shortUserName = String(token.user.prefix { $0 != "@" && $0 != "+" })
+        let candidates = [session.settings.contextName, shortUserName].compactMap(\.self)
         guard let name = candidates.first(where: isReplaceable) else {
-            let name = file.add(cluster, like: own)
+            let name = file.add(cluster, like: shortUserName)
             try file.write(in: session.system)
             return (name, nil)
         }

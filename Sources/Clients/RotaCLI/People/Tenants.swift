@@ -84,9 +84,11 @@ struct Tenants: CommandHandler {
     }
 
     private func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
-        let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
+        let configured = Set(tenants.flatMap { $0.spec.read().quotas.keys })
         // Always show the five original quotas, and the others only if a tenant sets them.
-        let shown = Quota.allCases.filter { Quota.legacyQuotas.contains($0) || set.contains($0) }
+        let shown = Quota.allCases.filter {
+            Quota.legacyQuotas.contains($0) || configured.contains($0)
+        }
         let uses = shown.map { quota in
             ListColumn<TenantView>(.fixed(quota.rawValue.uppercased())) { tenant in
                 [tenant.status.used[quota.rawValue], tenant.spec.read().quotas[quota]]

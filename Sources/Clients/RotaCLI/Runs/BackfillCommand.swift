@@ -59,20 +59,20 @@ struct BackfillCommand: CommandHandler {
         return try await submit(options, timeCount: plan.items.count, for: name)
     }
 
-    /// Requests the backfill in batches, until it covers the `all` scheduled times of the plan.
+    /// Requests the backfill in batches, until it covers the `timeCount` scheduled times of the plan.
     ///
     /// If a batch fails, the earlier ones stay, and rerunning the command continues from there.
     /// With `--wait`, this also waits for the backfill to finish.
     private func submit(
         _ options: BackfillRequest,
-        timeCount all: Int,
+        timeCount: Int,
         for name: String
     ) async throws(Failure) -> ExitCode {
         var options = options
         var submitted: Encoded<BackfillView>?
         while true {
             let done = submitted?.items.count ?? 0
-            options.limit = min(Self.batchSize, all - done)
+            options.limit = min(Self.batchSize, timeCount - done)
             var total: Encoded<BackfillView>
             do throws(Failure) {
                 total = try await api.changeOnce(Endpoints.backfillJob(name, body: options))
@@ -92,9 +92,11 @@ struct BackfillCommand: CommandHandler {
             total = total.changed { $0.id = options.continued }
             submitted = total
             let count = total.items.count
-            if all > Self.batchSize { session.printNote("\(count) of \(all) scheduled times") }
+            if timeCount > Self.batchSize {
+                session.printNote("\(count) of \(timeCount) scheduled times")
+            }
             // Stop on a response with no scheduled times, to avoid an endless loop.
-            if let next = total.next, count < all, count > done {
+            if let next = total.next, count < timeCount, count > done {
                 options.from = next
                 continue
             }

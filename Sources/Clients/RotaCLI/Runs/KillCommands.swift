@@ -42,7 +42,7 @@ struct KillCommands: CommandHandler {
             session.printDocument(run.value, as: [run.title])
             return try warnIfUnconfirmed(of: run)
         }
-        let ordered = try await requestKill(of: run.content)
+        let requested = try await requestKill(of: run.content)
         if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
             session.printNote(
                 """
@@ -51,8 +51,8 @@ struct KillCommands: CommandHandler {
             )
         }
         guard given.flag("wait") else {
-            session.report("kill requested for run \(id)", object: ordered.value, as: "run/\(id)")
-            return try warnIfUnconfirmed(of: ordered)
+            session.report("kill requested for run \(id)", object: requested.value, as: "run/\(id)")
+            return try warnIfUnconfirmed(of: requested)
         }
         let deadline = session.deadline()
         var ended = try await starts.waitForEnd(of: RunID(id), deadline)
@@ -104,8 +104,8 @@ struct KillCommands: CommandHandler {
         let body = KillRequest { $0.grace = given.duration(Self.grace) }
         let deadline = session.deadline()
         for run in runs {
-            let ordered = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
-            report.add("kill requested for run \(run.id)", object: ordered.value, as: run.title)
+            let requested = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
+            report.add("kill requested for run \(run.id)", object: requested.value, as: run.title)
         }
         if Self.namesJobs(given) {
             let pause = "rota job pause " + jobs.prefix(10).joined(separator: " ").sanitized
@@ -157,7 +157,7 @@ struct KillCommands: CommandHandler {
     /// Whether `run` can still be killed: it is running, or its node died and no other node has
     /// closed it yet, in which case a kill prevents its next attempt.
     private func isOpen(_ run: RunView) -> Bool {
-        run.state == .open || run.state == .lost && run.finished == nil
+        run.state == .open || (run.state == .lost && run.finished == nil)
     }
 
     private func requestKill(of run: RunView) async throws(Failure) -> Encoded<RunView> {
@@ -238,8 +238,9 @@ struct KillCommands: CommandHandler {
             }
             cancelled += response.items
             let left = response.left ?? 0
-            total = total ?? cancelled.count + left
-            guard left > 0, cancelled.count < (total ?? 0) else {
+            let target = total ?? (cancelled.count + left)
+            total = target
+            guard left > 0, cancelled.count < target else {
                 if left > 0 {
                     session.printNote(
                         "job/\(name): \(left) more starts arrived during the cancellation "

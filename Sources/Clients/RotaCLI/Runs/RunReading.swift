@@ -62,10 +62,11 @@ struct RunReading: CommandHandler {
             by: \.id,
             limit: limit,
             keeping: session.filter(over: rows),
-            folding: { run in
+            omitting: { run in
                 if wantsOnlyApprovals, run.state == .open { return run.approval == nil }
-                return groupsShards && run.shards != nil
-                    && !seenTimes.insert("\(run.scheduledTime) \(run.job)").inserted
+                guard groupsShards, run.shards != nil else { return false }
+                let isFirstShard = seenTimes.insert("\(run.scheduledTime) \(run.job)").inserted
+                return !isFirstShard
             },
             atEnd: { if let setting = $0.setting { retentionSettings.insert(setting) } }
         )
@@ -150,9 +151,10 @@ struct RunReading: CommandHandler {
                 Cell(run.exitText),
             ]
             if groupingShards, let shards = run.shards {
+                let (job, started) = (row[1], row[4])
                 row = [
-                    Cell((shards.failedRun ?? run.id).text), row[1], shards.state.cell, Cell("-"),
-                    row[4], Cell("-"), Cell(shards.summary),
+                    Cell((shards.failedRun ?? run.id).text), job, shards.state.cell, Cell("-"),
+                    started, Cell("-"), Cell(shards.summary),
                 ]
             }
             if isWide {

@@ -86,16 +86,16 @@ struct JobNextCommand: CommandHandler {
             )
         }
         if let path = given.text(Self.batchFile) {
-            try batch(path)
+            try printBatchResults(path)
         } else if let text = given.text(Self.expressionOption) {
-            try expression(text)
+            try printTimes(ofExpression: text)
         } else if let name = given.values(Self.jobName).first {
-            try await job(name)
+            try await printTimes(ofJob: name)
         }
     }
 
     /// Evaluates the JSON queries in the file at `path`, and prints one result per line.
-    private func batch(_ path: String) throws(Failure) {
+    private func printBatchResults(_ path: String) throws(Failure) {
         var batch = ScheduleBatch(zones: session.zones, now: session.system.clock.now)
         if path == "-" {
             while true {
@@ -178,7 +178,7 @@ struct JobNextCommand: CommandHandler {
     }
 
     /// Prints the next scheduled times of a cron expression.
-    private func expression(_ text: String) throws(Failure) {
+    private func printTimes(ofExpression text: String) throws(Failure) {
         let zone = given.text(Self.zoneOption) ?? "UTC"
         let schedule = try schedule(text)
         let times = session.times(in: zone)
@@ -213,7 +213,7 @@ struct JobNextCommand: CommandHandler {
     }
 
     /// Prints the next scheduled times of an existing job.
-    private func job(_ name: String) async throws(Failure) {
+    private func printTimes(ofJob name: String) async throws(Failure) {
         var query = InstantsQuery()
         query.count = wantedCount
         query.from = try session.time(Self.start)

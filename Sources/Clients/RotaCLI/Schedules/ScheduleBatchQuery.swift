@@ -71,9 +71,11 @@ struct ScheduleBatchQuery {
         guard members.keys.contains(where: { !names.contains($0) }) else { return [] }
         let unknown = members.keys.filter { !names.contains($0) }.sorted()
         for name in unknown {
-            let plain = name.lowercased()
-            let like = names.first { $0.count > 3 && plain.editDistance(to: $0) == 1 }
-            if let meant = synonyms[plain] ?? (names.contains(plain) ? plain : like) {
+            let lowercased = name.lowercased()
+            let similar = names.first { $0.count > 3 && lowercased.editDistance(to: $0) == 1 }
+            if let meant = synonyms[lowercased]
+                ?? (names.contains(lowercased) ? lowercased : similar)
+            {
                 throw ValidationError(
                     "there is no field \(name.escapingInvisibles): did you mean \(meant)?"
                 )

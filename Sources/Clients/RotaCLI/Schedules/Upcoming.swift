@@ -54,25 +54,21 @@ struct Upcoming: CommandHandler {
         query.at = try session.time(Self.dueTime)
         let verdict = try await api.get(Endpoints.why(name, query: query))
         let comparer = RunDiffCommand(session: session)
-        let titles = ["job/\(name)"]
         let section = AttentionSection(session: session)
         let isAboutNow = query.at == nil && !verdict.isDeleted
         let problems = isAboutNow ? await section.problems(ofJob: name)?.items ?? [] : []
         // The verdict is printed first, since the comparison may have to wait for a node.
         if format.isForPeople {
-            func print(_ lines: [String]) {
-                let text = lines.map { times.localized($0.sanitized) + "\n" }.joined()
-                session.printWrapped(text, indent: 10)
-            }
             let log = LastLogLine(session: session)
-            print(section.lines(of: problems, job: name, at: verdict.at))
-            let failed = problems.compactMap(\.lastRun).last
-            await log.print(ofFailureIn: [failed].compactMap(\.self))
+            printWhyLines(section.lines(of: problems, job: name, at: verdict.at))
+            let problemRun = problems.compactMap(\.lastRun).last
+            if let problemRun { await log.print(ofFailureIn: [problemRun]) }
+            // The verdict arrives as finished text, so a line that repeats a problem's fix can be
+            // recognized only by how it begins.
             let shownFixes = problems.map { "fix       \($0.hint):" }
-            print(verdict.lines.filter { !shownFixes.contains(where: $0.hasPrefix) })
-            if verdict.runs.unresolvedFailure?.id != failed?.id {
-                await log.print(ofFailureIn: verdict.runs)
-            }
+            printWhyLines(verdict.lines.filter { !shownFixes.contains(where: $0.hasPrefix) })
+            let isLogShown = verdict.runs.unresolvedFailure?.id == problemRun?.id
+            if !isLogShown { await log.print(ofFailureIn: verdict.runs) }
             if isAboutNow {
                 let history = ScheduledTimes(session: session)
                 await history.printEarlierProblem(of: name, before: verdict.at)
@@ -83,9 +79,14 @@ struct Upcoming: CommandHandler {
         if !problems.isEmpty {
             document = document.with(["problems": .array(problems.map(\.value))])
         }
-        if !session.printDocument(document, as: titles), let diff {
+        if !session.printDocument(document, as: ["job/\(name)"]), let diff {
             session.print(comparer.summary(of: diff.content))
         }
+    }
+
+    private func printWhyLines(_ lines: [String]) {
+        let text = lines.map { times.localized($0.sanitized) + "\n" }.joined()
+        session.printWrapped(text, indent: 10)
     }
 
     /// Prints the first few upcoming starts for `status`, if there are any.
@@ -140,11 +141,11 @@ struct Upcoming: CommandHandler {
     /// When first queried, a master scans only a few thousand jobs per request.
     private func soonest(_ query: UpcomingQuery) async throws(Failure) -> UpcomingView {
         var response = UpcomingView()
-        var scanned: Int?
+        var lastScannedCount: Int?
         for _ in 0..<Self.requestLimit {
             response = try await api.get(Endpoints.upcoming(query: query)).content
-            guard !response.isComplete, response.jobs != scanned else { break }
-            scanned = response.jobs
+            guard !response.isComplete, response.jobs != lastScannedCount else { break }
+            lastScannedCount = response.jobs
             session.printNote("\(response.jobs.counted("job")) scanned so far")
         }
         return response

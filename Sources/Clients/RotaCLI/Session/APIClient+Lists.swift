@@ -16,7 +16,7 @@ extension APIClient {
         _ endpoint: EndpointRequest<Listing<Item, More>>,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
-        folding isOmitted: (Item) -> Bool = { _ in false },
+        omitting isOmitted: (Item) -> Bool = { _ in false },
         until isBeyond: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
     ) async throws(Failure) -> [Encoded<Item>] {
@@ -56,7 +56,7 @@ extension APIClient {
         by id: (Item) -> ID,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
-        folding isOmitted: (Item) -> Bool = { _ in false },
+        omitting isOmitted: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
     ) async throws(Failure) -> [Encoded<Item>] {
         var found: [Encoded<Item>] = []
@@ -66,7 +66,7 @@ extension APIClient {
                 endpoint,
                 limit: limit,
                 keeping: isWanted,
-                folding: isOmitted,
+                omitting: isOmitted,
                 atEnd: atEnd
             )
             found += items.filter { !seen.contains(id($0.content)) }

@@ -165,7 +165,7 @@ package final class APIClient: Sendable {
         var reasons: [String] = []
         var lastResponse: ClientResponse?
         for (index, url) in candidates() {
-            let call = try call(endpoint, at: url, []) { _ in deadline.remaining }
+            let call = try makeCall(endpoint, at: url, []) { _ in deadline.remaining }
             let response: ClientResponse
             do throws(APITransportError) {
                 response = try await transport.stream(call, receive: receive)
@@ -198,7 +198,7 @@ package final class APIClient: Sendable {
         var lastResponse: ClientResponse?
         var wasInterrupted = false
         for (index, url) in candidates() {
-            let call = try call(endpoint, at: url, headers) { bodyBytes in
+            let call = try makeCall(endpoint, at: url, headers) { bodyBytes in
                 let limit = timeout + .seconds(bodyBytes / Self.bodyBytesPerSecond)
                 return min(limit, deadline?.remaining ?? limit)
             }
@@ -251,7 +251,7 @@ package final class APIClient: Sendable {
         // If the node fails too, the caller reports why the masters did.
         let response = await ifSuccessful {
             let limit = min(timeout, deadline?.remaining ?? timeout)
-            return try await send(call(Endpoints.nodeStatus(), at: node, []) { _ in limit })
+            return try await send(makeCall(Endpoints.nodeStatus(), at: node, []) { _ in limit })
         }
         let named = response.map { knownMasters.learn(from: $0) } ?? []
         return state.withLock { state in
@@ -274,9 +274,9 @@ package final class APIClient: Sendable {
 
     /// Says once that the cluster is on hold, before the command waits for a run or a message.
     private func noteHold(in response: ClientResponse) {
-        guard response.header(Endpoints.holdHeader) != nil, settings.describesWork,
-            state.withLock({ !exchange(&$0.hasNotedHold, with: true) })
-        else { return }
+        guard response.header(Endpoints.holdHeader) != nil, settings.describesWork else { return }
+        let wasNoted = state.withLock { exchange(&$0.hasNotedHold, with: true) }
+        guard !wasNoted else { return }
         system.printError("Nothing starts and no message is sent until: rota cluster release\n")
     }
 
@@ -299,7 +299,7 @@ package final class APIClient: Sendable {
     }
 
     /// Builds, but does not send, the HTTP request for `endpoint` at the URL `master`.
-    private func call<Response>(
+    private func makeCall<Response>(
         _ endpoint: EndpointRequest<Response>,
         at master: String,
         _ headers: [(name: String, value: String)],
@@ -350,8 +350,8 @@ package final class APIClient: Sendable {
     ) throws(Failure) -> Encoded<Response> {
         let value = Wire.value(response.body)
         let hasRotaHeader = response.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
-        guard let value, hasRotaHeader || Response.resembles(value) || mayBeEmpty && value == [:]
-        else {
+        let isAllowedEmpty = mayBeEmpty && value == .object([:])
+        guard let value, hasRotaHeader || isAllowedEmpty || Response.resembles(value) else {
             throw Failure(
                 value == nil
                     ? "The master's response is not JSON" : "The response did not come from Rota",

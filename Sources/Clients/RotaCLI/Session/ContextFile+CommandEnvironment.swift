@@ -22,10 +22,9 @@ extension ClusterContext {
             while url.hasSuffix("/") { url.removeLast() }
             return CredentialURL(String(url))?.escaped ?? String(url)
         }.filter { !$0.isEmpty }
-        for url in urls
-        where !url.hasPrefix("http://") && !url.hasPrefix("https://")
-            || url.unicodeScalars.contains(where: \.isInvisible)
-        {
+        for url in urls {
+            let hasScheme = url.hasPrefix("http://") || url.hasPrefix("https://")
+            guard !hasScheme || url.unicodeScalars.contains(where: \.isInvisible) else { continue }
             let shown = url.withoutCredentials.quoted
             throw .usage("\(shown) is not a valid master URL. Use the form http://host:8470")
         }

@@ -184,6 +184,7 @@ package struct Failure: Error, Equatable, Sendable {
         let all = errors(in: problem).map { fieldError in
             fieldError.path.isEmpty ? fieldError.detail : "\(fieldError.path): \(fieldError.detail)"
         }
+        // A single error that already ends with the detail says everything.
         if all.count == 1, let only = all.first,
             [only, only + "."].contains(where: { $0.hasSuffix(": " + why) })
         {

@@ -15,11 +15,13 @@ extension String {
     private func wrappedLine(to width: Int, indent: Int) -> String {
         var text = ""
         var column = 0
+        // A whole `rota` command, up to a colon or the end of the line, counts as one word.
         for match in matches(of: /( *)((?:\u{1B}\[\d+m)?rota .*?(?::(?= )|$)|[^ ]+)/) {
-            let length = String(match.2).withoutColours.displayWidth
-            let fits = column <= indent || column + match.1.count + length <= width
-            text += fits ? String(match.0) : "\n\(String(repeating: " ", count: indent))\(match.2)"
-            column = (fits ? column + match.1.count : indent) + length
+            let (whole, spaces, word) = match.output
+            let length = String(word).withoutColours.displayWidth
+            let fits = column <= indent || column + spaces.count + length <= width
+            text += fits ? String(whole) : "\n\(String(repeating: " ", count: indent))\(word)"
+            column = (fits ? column + spaces.count : indent) + length
         }
         return text
     }

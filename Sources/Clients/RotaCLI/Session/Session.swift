@@ -22,9 +22,9 @@ package struct Session: Sendable {
         self.invocation = invocation
         self.system = system
         settings = try Settings(invocation, system: system)
-        let isIntended =
+        let mayCreateTenant =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
-        let confirms = system.canPrompt && !isIntended
+        let confirms = system.canPrompt && !mayCreateTenant
         api = APIClient(settings: settings, system: system, confirmsNewTenants: confirms)
         let files = system.files
         zones = ZoneCatalog { files.zone(named: $0) }
@@ -79,9 +79,9 @@ package struct Session: Sendable {
         }
         // A warning from before this edit is not repeated, unless it says that the job cannot run.
         let formerStatus = former?[JobView.name(of: \.status)].map { JobView.Status(lenient: $0) }
-        let repeated = (formerStatus?.codedWarnings ?? [])
+        let blocking = (formerStatus?.codedWarnings ?? [])
             .filter { $0.code == Reasons.warnings.decidedAhead.code }.map(\.text)
-        let known = (formerStatus?.warnings ?? []).filter { !repeated.contains($0) }
+        let known = (formerStatus?.warnings ?? []).filter { !blocking.contains($0) }
         let warnings = status?[JobView.Status.name(of: \.warnings)]?.allStrings ?? []
         printWarnings(warnings.filter { !known.contains($0) }, about: title)
     }

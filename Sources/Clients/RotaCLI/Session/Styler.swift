@@ -25,7 +25,7 @@ package struct Styler: Equatable, Sendable {
         let forced = system.variable("CLICOLOR_FORCE") ?? system.variable("FORCE_COLOR") ?? "0"
         let isCapable = system.terminal.isTerminal(stream) && system.environment["TERM"] != "dumb"
         let isWanted = system.variable("NO_COLOR") == nil && (forced != "0" || isCapable)
-        isOn = option == "always" || option != "never" && isWanted
+        isOn = option == "always" || (option != "never" && isWanted)
     }
 
     package func apply(_ style: Style?, _ text: String) -> String {

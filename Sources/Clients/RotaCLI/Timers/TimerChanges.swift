@@ -44,7 +44,7 @@ struct TimerChanges: CommandHandler {
             var item = TimerItem(
                 operation,
                 timer.key,
-                operation == .move ? now.request : TimerRequest()
+                operation == .move ? moveToNow.request : TimerRequest()
             )
             // An application may set a failed timer anew before the user has confirmed. A master
             // that sends no reasons is too old for this condition.
@@ -72,7 +72,7 @@ struct TimerChanges: CommandHandler {
         count: .any
     )
     /// Makes a timer due immediately, which is how `timer start` works.
-    private static let now = TimerMove { $0.delay = .zero }
+    private static let moveToNow = TimerMove { $0.delay = .zero }
 
     let session: Session
 
@@ -84,8 +84,8 @@ struct TimerChanges: CommandHandler {
     private func perform(_ action: Action) async throws(Failure) {
         let keys = given.values(Self.keys)
         let query = try TimerFilters.query(in: session)
-        guard keys.isEmpty == (TimerFilters.options + [Timers.state]).contains(where: given.has)
-        else {
+        let hasFilter = (TimerFilters.options + [Timers.state]).contains(where: given.has)
+        guard keys.isEmpty == hasFilter else {
             throw .usage(
                 "Select timers either by their keys, or with --state, --reason or another filter"
             )
@@ -117,6 +117,7 @@ struct TimerChanges: CommandHandler {
                 try session.confirm("\(action.verb) \(timers)")
             }
         }
+        // If the user declines the uncertain timers, the others are still changed.
         var refusal: Failure?
         do throws(Failure) { try confirmRetry(ofUncertain: found.mayHaveRun.count) } catch {
             refusal = error
@@ -258,7 +259,8 @@ struct TimerChanges: CommandHandler {
         case .set: preconditionFailure("no action sets timers")
         case .cancel: return try await api.change(Endpoints.cancelTimer(path)).response.content
         case .move:
-            return try await api.changeOnce(Endpoints.moveTimer(path, body: Self.now)).response
+            return try await api.changeOnce(Endpoints.moveTimer(path, body: Self.moveToNow))
+                .response
                 .content
         case .rerun: return try await api.changeOnce(Endpoints.rerunTimer(path)).response.content
         case .retry:
@@ -273,6 +275,6 @@ struct TimerChanges: CommandHandler {
 extension TimerView {
     /// Whether the timer may have run before a restore; release 0.3.0 sends only a reason code.
     fileprivate var isUncertain: Bool {
-        mayHaveRun || state == .failed && reasons.contains { $0.code == "timer-in-doubt" }
+        mayHaveRun || (state == .failed && reasons.contains { $0.code == "timer-in-doubt" })
     }
 }

@@ -35,6 +35,7 @@ struct Timers: CommandHandler {
         var body = try dueTime().request
         if let text = given.text(Self.payload) {
             guard JSON.portable(text) != nil else {
+                // Parse it again only to find out whether a duplicate key is the cause.
                 do throws(DocumentError) { _ = try JSON.parse(rounding: Array(text.utf8)) } catch {
                     if case .duplicateKey(let name, _) = error.kind {
                         throw .usage("--payload has the field \(name.quoted) twice. Remove one")
@@ -114,6 +115,7 @@ struct Timers: CommandHandler {
         let query = try TimerFilters.query(in: session)
         let request = Endpoints.timers(given.value(Self.job), query: query)
         let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
+        // One extra timer shows whether more match.
         let timers = try await api.list(request, limit: min(limit, .max - 1) + 1)
         try session.list(
             Array(timers.prefix(limit)),
@@ -149,7 +151,8 @@ struct Timers: CommandHandler {
     func warnOfDeleting(_ job: String) async throws(Failure) {
         let counts = try await counts(of: job)
         let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
-        guard case let count = open.reduce(0, +), count > 0 else { return }
+        let count = open.reduce(0, +)
+        guard count > 0 else { return }
         session.printWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
     }
 

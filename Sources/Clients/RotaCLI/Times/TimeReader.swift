@@ -151,9 +151,9 @@ package struct TimeReader: Sendable {
     /// Returns the instants with the local time `civil`: two if a clock change repeats it.
     private func instants(showing civil: Instant) -> [Instant] {
         let first = zones.firstInstant(showing: civil, in: zone)
-        let later = zones.offset(at: first + Self.day, in: zone) ?? 0
-        let second = civil + .seconds(-later)
-        return second > first && zones.offset(at: second, in: zone) == later
-            ? [first, second] : [first]
+        let laterOffset = zones.offset(at: first + Self.day, in: zone) ?? 0
+        let second = civil + .seconds(-laterOffset)
+        let isRepeated = second > first && zones.offset(at: second, in: zone) == laterOffset
+        return isRepeated ? [first, second] : [first]
     }
 }

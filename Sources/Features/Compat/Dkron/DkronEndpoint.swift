@@ -135,10 +135,10 @@ struct DkronRequest {
         }
         let url = document["executor"] == "http" ? document.text(at: "executor_config.url") : nil
         let password = URLPassword(in: url)
-        func with(url: String?) -> Value {
+        func replacingURL(by url: String?) -> Value {
             url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
         }
-        var job = DkronJob.translate(with(url: password?.bare))
+        var job = DkronJob.translate(replacingURL(by: password?.bare))
         // Most clients send no tags, and their jobs have run on one node since release 0.2.0.
         job.accepted = [.nodes, .alerts]
         if let objection = job.apiRefusal { throw Problem(.badRequest, .relaying(objection)) }
@@ -153,7 +153,7 @@ struct DkronRequest {
             password?.completing(job.spec) ?? job.spec,
             replacing: DkronJob.specFields,
             isPaused: job.isPaused,
-            original: with(url: password?.masked),
+            original: replacingURL(by: password?.masked),
             // Do not report absent tags as ignored: the client has no field to remove.
             leftOut: job.ignoredFields.filter { $0 != "tags" || !document.pairs("tags").isEmpty },
             password: password?.text,
@@ -178,13 +178,13 @@ struct DkronRequest {
         let order = jobs.parentsFirst
         var lines: [String] = []
 
-        for location in order + Set(jobs.indices).subtracting(order).sorted() {
+        for index in order + Set(jobs.indices).subtracting(order).sorted() {
             do {
-                let leftOut = try await save(documents[location].withLowercaseNames).leftOut
+                let leftOut = try await save(documents[index].withLowercaseNames).leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
-                lines.append("success create \(jobs[location].title)" + note)
+                lines.append("success create \(jobs[index].title)" + note)
             } catch  where error.problem.kind.status < 500 {
-                lines.append("fail create \(jobs[location].title): \(error.problem.sentence)")
+                lines.append("fail create \(jobs[index].title): \(error.problem.sentence)")
             }
         }
         return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))
@@ -203,12 +203,13 @@ struct DkronRequest {
         let entries = try await operations.apps.jobs(in: caller.tenant) { spec in
             Self.isShown(spec) && labels.allSatisfy(spec.labels.contains)
         }.filter { record, _ in !record.key.name.contains("/") }
-        let named = try await views(entries) { view in
-            wanted.allSatisfy { view["metadata"]?[$0.key]?.scalar == $0.value }
-                && (text.isEmpty
-                    || ["name", "displayname"].contains { view.text($0).contains(text) })
+        let matching = try await views(entries) { view in
+            let hasMetadata = wanted.allSatisfy { view["metadata"]?[$0.key]?.scalar == $0.value }
+            guard hasMetadata else { return false }
+            return text.isEmpty
+                || ["name", "displayname"].contains { view.text($0).contains(text) }
         }
-        let all = named.filter { view in
+        let all = matching.filter { view in
             let status = view["status"] == "" ? "untriggered" : view.text("status")
             return [nil, "", status].contains(wantedStatus)
                 && [nil, "", view["disabled"]?.scalar].contains(disabled)

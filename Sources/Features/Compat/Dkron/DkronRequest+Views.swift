@@ -44,8 +44,8 @@ extension DkronRequest {
             let ended = try await member.runs(of: record.uid, limit: Self.keptRuns).filter {
                 !$0.state.isOpen
             }
-            let good = ended.filter(\.state.isSuccessful)
-            let bad = ended.filter { !$0.state.isSuccessful }
+            let succeeded = ended.filter(\.state.isSuccessful)
+            let failed = ended.filter { !$0.state.isSuccessful }
             let next = try await member.nextStart(of: (record, job), after: SystemClock.wall)
             views.append(
                 view.with([
@@ -55,8 +55,9 @@ extension DkronRequest {
                     "next": .string(next?.description ?? Self.zeroTime),
                     "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" }
                         ?? "",
-                    "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
-                    "error_count": .of(bad.count), "last_error": .of(bad.first?.finishedAt),
+                    "success_count": .of(succeeded.count),
+                    "last_success": .of(succeeded.first?.finishedAt),
+                    "error_count": .of(failed.count), "last_error": .of(failed.first?.finishedAt),
                 ])
             )
         }

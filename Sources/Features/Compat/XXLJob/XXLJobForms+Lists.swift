@@ -32,8 +32,9 @@ extension XXLJobForms {
             return (entry: entry, row: row)
         }
         found.removeAll { _, row in
-            !matchesNumber("jobGroup", row.count("jobGroup")) || !matchesText(row, texts)
-                || status >= 0 && row.count("triggerStatus") != status
+            let hasOtherStatus = status >= 0 && row.count("triggerStatus") != status
+            return !matchesNumber("jobGroup", row.count("jobGroup")) || !matchesText(row, texts)
+                || hasOtherStatus
         }
         for index in pageRange(of: found.indices) {
             let ((record, job, _, _), row) = found[index]

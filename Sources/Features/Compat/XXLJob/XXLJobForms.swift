@@ -61,12 +61,12 @@ struct XXLJobForms: Sendable {
         case _ where call.path[0] == "jobgroup": return try await respondForGroups()
         case "jobinfo/add", "jobinfo/insert":
             // Pick an id far above those of imported jobs.
-            let id = 1 << 30 + Int(SecureRandom.seed() >> 34)
-            let left = try await put(form.with(["id": .of(id)]), over: nil)
-            return XXLJobEndpoint.reply(.string("\(id)")).reportingIgnored(left)
+            let id = (1 << 30) + Int(SecureRandom.seed() >> 34)
+            let ignored = try await put(form.with(["id": .of(id)]), over: nil)
+            return XXLJobEndpoint.reply(.string("\(id)")).reportingIgnored(ignored)
         case "jobinfo/update":
-            let left = try await put(form, over: try namedJobs().first)
-            return XXLJobEndpoint.reply().reportingIgnored(left)
+            let ignored = try await put(form, over: try namedJobs().first)
+            return XXLJobEndpoint.reply().reportingIgnored(ignored)
         case _ where call.path[0] == "jobinfo":
             for entry in try namedJobs() { try await performAction(on: entry) }
             let inputs = path == "jobinfo/trigger" ? ["executorParam", "addressList"] : []

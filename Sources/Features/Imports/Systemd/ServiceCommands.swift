@@ -31,40 +31,40 @@ struct ServiceCommands {
     private var successCodes: [Int] = []
 
     /// Sets the imported job's shell command to a script that runs all commands of `unit` in order.
-    static func read(_ it: inout Translation, of unit: UnitName) {
-        guard it[section + "ExecStart"] != nil else {
-            return it.refuse(section + "ExecStart", "this is missing")
+    static func read(_ draft: inout Translation, of unit: UnitName) {
+        guard draft[section + "ExecStart"] != nil else {
+            return draft.refuse(section + "ExecStart", "this is missing")
         }
         var service = Self()
-        service.readFiles(&it, of: unit)
-        service.readSuccessCodes(&it)
-        for step in steps { service.read(step, &it, of: unit) }
+        service.readFiles(&draft, of: unit)
+        service.readSuccessCodes(&draft)
+        for step in steps { service.read(step, &draft, of: unit) }
         guard service.commands.count * service.files.joined().utf8.count < 1 << 20 else {
             let why = "the list of files, repeated for each command, is longer than 1 MiB"
-            return it.refuse(section + "EnvironmentFile", why)
+            return draft.refuse(section + "EnvironmentFile", why)
         }
         var lines = service.commands.map(service.line)
-        if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
+        if let written = draft[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
             let folder = ifValid({ try unit.expanding(String(written.dropFirst())) })
         {
             let target = folder == "~" ? folder : folder.shellQuoted
             lines.insert("{ cd \(target) 2>/dev/null || true; }", at: 0)
         }
-        it.set("shell.command", .string(lines.joined(separator: " &&\n")))
+        draft.set("shell.command", .string(lines.joined(separator: " &&\n")))
         if service.commands.contains(where: { service.plainWords(of: $0) == nil }) {
-            it.set("shell.files", .object([VariableScript.name: .string(VariableScript.text)]))
+            draft.set("shell.files", .object([VariableScript.name: .string(VariableScript.text)]))
         }
         if service.commands.count == 1, !service.successCodes.isEmpty {
-            it.set("shell.success", .array(([0] + service.successCodes).map { .of($0) }))
+            draft.set("shell.success", .array(([0] + service.successCodes).map { .of($0) }))
         }
-        if it[section + "ExecCondition"] != nil { it.set("shell.skip", [.of(skipCode)]) }
-        if it[section + "Type"] != "oneshot" {
-            it.markLost(
+        if draft[section + "ExecCondition"] != nil { draft.set("shell.skip", [.of(skipCode)]) }
+        if draft[section + "Type"] != "oneshot" {
+            draft.markLost(
                 [section + "ExecStartPost"],
                 .timing,
                 "this command runs after ExecStart ends, not alongside it"
             )
-            it.markLost(
+            draft.markLost(
                 [section + "ExecStop"],
                 .outcome,
                 "this command runs only if ExecStart succeeds, right after it"
@@ -72,10 +72,10 @@ struct ServiceCommands {
         }
     }
 
-    private mutating func readFiles(_ it: inout Translation, of unit: UnitName) {
-        let user = it.job.spec.text(at: "shell.user") ?? "the task user"
+    private mutating func readFiles(_ draft: inout Translation, of unit: UnitName) {
+        let user = draft.job.spec.text(at: "shell.user") ?? "the task user"
         let target = "shell.command, which reads it on the node as \(user)"
-        it.map(Self.section + "EnvironmentFile", as: target) { lines in
+        draft.map(Self.section + "EnvironmentFile", as: target) { lines in
             for line in lines.allStrings {
                 let path = try unit.expanding(String(line.trimmingPrefix("-")))
                 guard path.hasPrefix("/") else {
@@ -90,18 +90,18 @@ struct ServiceCommands {
         }
     }
 
-    private mutating func readSuccessCodes(_ it: inout Translation) {
+    private mutating func readSuccessCodes(_ draft: inout Translation) {
         let path = Self.section + "SuccessExitStatus"
-        let argv: [Substring] = it.texts(at: path).flatMap { $0.split(separator: " ") }
-        let codes = argv.map { word -> Int? in
+        let words: [Substring] = draft.texts(at: path).flatMap { $0.split(separator: " ") }
+        let codes = words.map { word -> Int? in
             if let number = UInt8(word) { return Int(number) }
             if let index = Self.codeNames.firstIndex(of: word) { return index + 64 }
             return ["SUCCESS", "FAILURE"].firstIndex(of: word)
         }
         successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
-        it.markMapped(path, to: "shell")
+        draft.markMapped(path, to: "shell")
         if codes.contains(nil) {
-            it.markChanged(
+            draft.markChanged(
                 path,
                 .outcome,
                 "only the listed exit codes count as success; listed signals now count as failure"
@@ -109,9 +109,9 @@ struct ServiceCommands {
         }
     }
 
-    private mutating func read(_ step: String, _ it: inout Translation, of unit: UnitName) {
+    private mutating func read(_ step: String, _ draft: inout Translation, of unit: UnitName) {
         let path = Self.section + step
-        it.map(path, as: "shell.command") { lines in
+        draft.map(path, as: "shell.command") { lines in
             for line in lines.allStrings {
                 for part in try UnitTokenizer.split(line).split(whereSeparator: \.isSeparator) {
                     var argv = part.map(\.text)
@@ -129,15 +129,15 @@ struct ServiceCommands {
         }
         let own = commands.filter { $0.step == step }
         let isSearched = own.contains { $0.argv[0].first != "/" }
-        if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
+        if isSearched, draft.job.spec.text(at: "shell.environment.PATH") != nil {
             let how = "the program is now looked up in the job's PATH; write its absolute path"
-            it.markChanged(path, .variables, how)
+            draft.markChanged(path, .variables, how)
         }
         // `!!` is for kernels without ambient capabilities.
         let isPrivileged = own.contains { $0.flags.count { "+!".contains($0) } == 1 }
-        if isPrivileged, it.job.spec["shell"]?["user"] != "root" {
+        if isPrivileged, draft.job.spec["shell"]?["user"] != "root" {
             let how = "a command with + or ! ran as root, and now runs as the job's user"
-            it.markChanged(path, .user, how)
+            draft.markChanged(path, .user, how)
         }
     }
 

@@ -16,7 +16,7 @@ enum SystemdTime {
 
     /// An event such as `Mon..Fri *-*-* 09:00 Europe/Berlin` as cron text and a zone.
     static func schedule(_ event: String) throws(Untranslatable) -> (cron: String, zone: String?) {
-        let wrong = Untranslatable(.string(event), write: "[Mon..Fri] [Y-M-D] [H:M[:S]] [ZONE]")
+        let malformed = Untranslatable(.string(event), write: "[Mon..Fri] [Y-M-D] [H:M[:S]] [ZONE]")
         var words = event.split(separator: " ").map { shorthands[$0.lowercased()] ?? String($0) }
         if let seconds = words.first?.dropFirst(), event.first == "@", UInt64(seconds) != nil {
             return ("@at \(seconds)", nil)
@@ -35,15 +35,15 @@ enum SystemdTime {
         if date.count == 2 { date.insert("*", at: 0) }
         guard words.isEmpty, time.count == 3, date.count == 3, zone != event,
             let day = written.contains("~") ? lastDays(date[2]) : field(date[2])
-        else { throw wrong }
+        else { throw malformed }
         if let point = time[2].firstIndex(of: "."), Int(time[2][point...].dropFirst()) == 0 {
             time[2] = time[2][..<point]
         }
         let fields = [time[2], time[1], time[0], date[1], wholeYears(date[0])].compactMap(field)
-        guard fields.count == 5 else { throw wrong }
-        let both = day != "*" && days != "*" ? "+" : ""
+        guard fields.count == 5 else { throw malformed }
+        let requireBoth = day != "*" && days != "*" ? "+" : ""
         let (second, year) = (fields[0], fields[4])
-        var all = [fields[1], fields[2], day, fields[3], both + days]
+        var all = [fields[1], fields[2], day, fields[3], requireBoth + days]
         if second != "0" || year != "*" { all.insert(second, at: 0) }
         if year != "*" { all.append(year) }
         return (all.joined(separator: " "), zone)

@@ -53,21 +53,24 @@ struct UnitFile {
     mutating func read(_ text: String) {
         var section = ""
         var pending = ""
-        var heads: [String] = []
+        var recentSections: [String] = []
         for line in Self.lines(of: text) + [""] {
-            if line.hasPrefix("# /") { heads = [] }
+            if line.hasPrefix("# /") { recentSections = [] }
             if line.trimmed.hasPrefix("#") || line.trimmed.hasPrefix(";") { continue }
-            guard line.utf8.reversed().prefix(while: { $0 == 0x5C }).count.isMultiple(of: 2) else {
+            // An odd number of backslashes at its end continues the line.
+            let backslashes = line.utf8.reversed().prefix { $0 == UInt8(ascii: "\\") }.count
+            guard backslashes.isMultiple(of: 2) else {
                 pending += line.dropLast() + " "
                 continue
             }
-            let whole = (exchange(&pending, with: "") + line).trimmed
+            let whole = (pending + line).trimmed
+            pending = ""
             if whole.hasPrefix("["), whole.hasSuffix("]") {
                 section = String(whole.dropFirst().dropLast())
                 if ["Timer", "Service"].contains(section), !isConcatenated {
-                    heads = heads.suffix(7) + [section]
-                    let timers = heads.count { $0 == "Timer" }
-                    isConcatenated = timers > 1 && heads.count - timers > 1
+                    recentSections = recentSections.suffix(7) + [section]
+                    let timers = recentSections.count { $0 == "Timer" }
+                    isConcatenated = timers > 1 && recentSections.count - timers > 1
                 }
             } else if let sign = whole.firstIndex(of: "=") {
                 let key = String(whole[..<sign].trimmed)

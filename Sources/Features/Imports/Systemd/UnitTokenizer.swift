@@ -8,6 +8,8 @@ enum UnitTokenizer {
         let isSeparator: Bool
     }
 
+    private static let backslash = UInt8(ascii: "\\")
+    /// The byte that each one-letter escape stands for.
     private static let letters = Dictionary(
         uniqueKeysWithValues: zip(#"abfnrtvs\"'"#.utf8, "\u{7}\u{8}\u{C}\n\r\t\u{B} \\\"'".utf8)
     )
@@ -19,9 +21,9 @@ enum UnitTokenizer {
             let start = rest
             let text = try word(&rest)
             let written = start[..<rest.startIndex]
-            words.append(
-                Word(text: written == [0x5C, 0x3B] ? ";" : text, isSeparator: written == [0x3B])
-            )
+            let isEscapedSemicolon = written.elementsEqual(#"\;"#.utf8)
+            let isSeparator = written.elementsEqual(";".utf8)
+            words.append(Word(text: isEscapedSemicolon ? ";" : text, isSeparator: isSeparator))
             rest = rest.drop(while: isBlank)
         }
         return words
@@ -34,7 +36,7 @@ enum UnitTokenizer {
         var quote: UInt8?
         while let byte = rest.first, quote != nil || !isBlank(byte) {
             rest.removeFirst()
-            if byte == 0x5C {
+            if byte == backslash {
                 bytes += escaped(&rest)
             } else if byte == quote {
                 quote = nil
@@ -53,7 +55,7 @@ enum UnitTokenizer {
 
     /// Decodes the escape after a backslash; an unknown escape is kept as written.
     private static func escaped(_ rest: inout ArraySlice<UInt8>) -> [UInt8] {
-        guard let letter = rest.popFirst() else { return [0x5C] }
+        guard let letter = rest.popFirst() else { return [backslash] }
         if let byte = letters[letter] { return [byte] }
         let widths: [Unicode.Scalar: Int] = ["x": 2, "u": 4, "U": 8]
         let isOctal = widths[Unicode.Scalar(letter)] == nil
@@ -62,7 +64,7 @@ enum UnitTokenizer {
         guard rest.count >= width, digits.allSatisfy(\.isHexDigit),
             let number = UInt32(digits, radix: isOctal ? 8 : 16), number > 0,
             let scalar = Unicode.Scalar(number), width > 2 || number < 256
-        else { return [0x5C, letter] }
+        else { return [backslash, letter] }
         rest.removeFirst(width)
         return width == 2 ? [UInt8(number)] : Array(String(scalar).utf8)
     }

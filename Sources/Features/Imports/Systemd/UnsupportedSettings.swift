@@ -88,32 +88,33 @@ enum UnsupportedSettings {
     ]
 
     /// Records each setting's default outcome from the rules; translating it later overrides that.
-    static func recordDefaults(_ it: inout Translation) {
+    static func recordDefaults(_ draft: inout Translation) {
         for section in ["Unit", "service.Unit", "service.Service"] {
-            for key in (it[section]?.object ?? [:]).keys {
+            for key in (draft[section]?.object ?? [:]).keys {
                 let path = "\(section).\(key)"
                 let rule = rules.first {
                     $0.key.split(separator: " ").contains { matches(key, $0) }
                 }
-                let words = it.texts(at: path).flatMap { $0.split(separator: " ") }
+                let words = draft.texts(at: path).flatMap { $0.split(separator: " ") }
                 let isReached = words.allSatisfy {
-                    reachedTargets.contains($0) || $0 == it.job.title
+                    reachedTargets.contains($0) || $0 == draft.job.title
                 }
                 switch rule?.value {
-                case nil: it.markLost([path], .unknown, Translation.unknown)
-                case .ignored(let why): it.ignore([path], why)
+                case nil: draft.markLost([path], .unknown, Translation.unknown)
+                case .ignored(let why): draft.ignore([path], why)
                 case .lost(.chain, _) where isReached:
-                    it.ignore([path], "a node has already booted when it starts a job")
+                    draft.ignore([path], "a node has already booted when it starts a job")
                 case _ where key.hasPrefix("Standard") && logs.contains(words.joined()):
-                    it.ignore([path], "Rota keeps the output")
-                case .lost(let kind, let how): it.markLost([path], kind, how)
-                case .lostIfOn(let kind, let how): it.markLost(ifOn: [path], kind, how)
+                    draft.ignore([path], "Rota keeps the output")
+                case .lost(let kind, let how): draft.markLost([path], kind, how)
+                case .lostIfOn(let kind, let how): draft.markLost(ifOn: [path], kind, how)
                 }
             }
         }
         let order = "service.Unit.After"
-        if it.texts(at: order).contains(where: { $0.contains(".service") }) {
-            it.markChanged(order, .chain, "it does not wait for a service that is still starting")
+        if draft.texts(at: order).contains(where: { $0.contains(".service") }) {
+            let reason = "it does not wait for a service that is still starting"
+            draft.markChanged(order, .chain, reason)
         }
     }
 
@@ -123,14 +124,16 @@ enum UnsupportedSettings {
     }
 
     /// Refuses a command that needs a variable that only systemd sets.
-    static func checkVariables(_ it: inout Translation) {
+    static func checkVariables(_ draft: inout Translation) {
         let service = SystemdService.section
-        let passed = it.texts(at: service + "PassEnvironment").flatMap { $0.split(separator: " ") }
+        let passed = draft.texts(at: service + "PassEnvironment").flatMap {
+            $0.split(separator: " ")
+        }
         var missing = MissingVariables()
         missing.names = systemdVariables.union(passed.map(String.init))
-            .union(variablesOfSettings.filter { it[service + $0.key] != nil }.values)
-        missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
+            .union(variablesOfSettings.filter { draft[service + $0.key] != nil }.values)
+        missing.kept = Set((draft.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
         let keys = ServiceCommands.steps + ["Environment", "WorkingDirectory"]
-        it.refuse(keys.map { service + $0 }, naming: missing)
+        draft.refuse(keys.map { service + $0 }, naming: missing)
     }
 }

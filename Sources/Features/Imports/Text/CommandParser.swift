@@ -5,9 +5,13 @@ internal import Vocabulary
 enum CommandParser {
     /// Splits `line` into arguments at blanks, honoring quotes and backslash escapes.
     static func split(_ line: String) throws(Untranslatable) -> [String] {
-        var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
+        var words: [String] = []
+        var word: String?
+        var quote: Character?
+        var isEscaped = false
         for character in line.unicodeScalars.map(Character.init) {
-            if exchange(&isEscaped, with: false) {
+            if isEscaped {
+                isEscaped = false
                 // Within quotes a backslash before anything else is kept.
                 let isKept = quote != nil && !"\\\"'".contains(character)
                 word = (word ?? "") + (isKept ? "\\" : "") + String(character)

@@ -52,8 +52,8 @@ struct SQLDump {
                 continue
             }
             let isQualified = position >= 2 && tokens[position - 1] == .symbol(".")
-            let home = isQualified ? (tokens[position - 2].name ?? "") + "." : database
-            let table = home + name
+            let qualifier = isQualified ? (tokens[position - 2].name ?? "") + "." : database
+            let table = qualifier + name
             columns[table] = columns[table] ?? columns[name]
             var rest = tokens[(position + 1)...]
             let names = Self.list(&rest)?.compactMap { $0.first?.name }
@@ -128,7 +128,7 @@ struct SQLDump {
 
     /// The text of an SQL literal, or `nil` for NULL and DEFAULT; a date function yields its name.
     private static func cell(_ tokens: Tokens) throws(Untranslatable) -> String? {
-        let clocks = [
+        let timeFunctions = [
             "now", "current_timestamp", "sysdate", "to_date", "to_timestamp", "timestamp",
             "getdate",
         ]
@@ -137,7 +137,7 @@ struct SQLDump {
         case (1, .word("null"), _), (1, .word("default"), _): return nil
         case (1, .word(let digits), _) where Int(digits) != nil: return digits
         case (2, .symbol("-"), .word(let digits)): return "-" + digits
-        case (_, .word(let function), _) where clocks.contains(function): return function
+        case (_, .word(let function), _) where timeFunctions.contains(function): return function
         default:
             throw Untranslatable(
                 "this SQL has an expression where a literal value is expected; \(advice)"
@@ -154,7 +154,8 @@ struct SQLDump {
         for position in tokens.indices {
             if tokens[position] == .symbol("(") { depth += 1 }
             if tokens[position] == .symbol(")") { depth -= 1 }
-            guard depth == 0 || depth == 1 && tokens[position] == .symbol(",") else { continue }
+            let isSeparator = depth == 1 && tokens[position] == .symbol(",")
+            guard depth == 0 || isSeparator else { continue }
             entries.append(tokens[start..<position])
             start = position + 1
             guard depth == 0 else { continue }

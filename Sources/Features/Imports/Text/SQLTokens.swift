@@ -16,7 +16,7 @@ struct SQLTokens {
         }
     }
 
-    /// So many tokens at the start of a statement are enough to name its table.
+    /// The number of tokens at the start of a statement that suffice to name its table.
     static let headLength = 12
     private static let tokenLimit = 2 << 20
     private static let escapes = Dictionary(
@@ -30,11 +30,12 @@ struct SQLTokens {
     init(_ text: String) {
         rest = Array(text.utf8)[...]
         let head = String(decoding: rest.prefix(20_000), as: UTF8.self).lowercased()
-        let others = [
+        let otherDialectMarkers = [
             "postgresql database dump", "type    : postgresql", "standard_conforming", "varchar2",
             "public.xxl_", "\"xxl_job_",
         ]
-        hasEscapes = head.contains("`xxl_job_") || !others.contains { head.contains($0) }
+        hasEscapes =
+            head.contains("`xxl_job_") || !otherDialectMarkers.contains { head.contains($0) }
     }
 
     /// Returns the next statement, if any, cut to its first tokens unless they pass `isWanted`.
@@ -66,7 +67,8 @@ struct SQLTokens {
             var bytes: [UInt8] = []
             while let byte = rest.popFirst() {
                 bytes.append(
-                    byte == 0x5C ? rest.popFirst().map { escapes[$0] ?? $0 } ?? byte : byte
+                    byte == UInt8(ascii: "\\")
+                        ? rest.popFirst().map { escapes[$0] ?? $0 } ?? byte : byte
                 )
             }
             return String(decoding: bytes, as: UTF8.self)
@@ -80,7 +82,7 @@ struct SQLTokens {
             // A backslash begins a command of psql.
             case "#", "\\": skip(through: "\n")
             case "-" where rest.first == byte: skip(through: "\n")
-            case "/" where rest.first == 0x2A: skip(through: "*/")
+            case "/" where rest.first == UInt8(ascii: "*"): skip(through: "*/")
             case "'", "\"": return .text(try quoted(by: byte, hasEscapes: hasEscapes))
             case "`": return .word(try quoted(by: byte, hasEscapes: false).lowercased())
             case let symbol where !Self.isWordByte(byte): return .symbol(symbol)
@@ -100,14 +102,16 @@ struct SQLTokens {
     @discardableResult
     private mutating func skip(through terminator: String) -> ArraySlice<UInt8> {
         let found = rest.firstRange(of: terminator.utf8) ?? rest.endIndex..<rest.endIndex
-        return exchange(&rest, with: rest[found.upperBound...])[..<found.lowerBound]
+        let skipped = rest[..<found.lowerBound]
+        rest = rest[found.upperBound...]
+        return skipped
     }
 
     private mutating func quoted(by quote: UInt8, hasEscapes: Bool) throws(Untranslatable) -> String
     {
         var bytes: [UInt8] = []
         while let byte = rest.popFirst() {
-            if byte == 0x5C, hasEscapes, let next = rest.popFirst() {
+            if byte == UInt8(ascii: "\\"), hasEscapes, let next = rest.popFirst() {
                 bytes += "%_".utf8.contains(next) ? [byte, next] : [Self.escapes[next] ?? next]
             } else if byte != quote {
                 bytes.append(byte)
