@@ -81,10 +81,11 @@ extension Router {
         let mayReplayList =
             followsList && call.principal.tokenRevision.map { since.list < $0 } ?? true
         guard mayReplayList || since.runs != nil,
-            let removal = try await tenancy?.removal(of: call.tenant),
-            mayReplayList && since.list < removal.revision
-                || since.nextCommits.map({ $0 < removal.events }) == true
+            let removal = try await tenancy?.removal(of: call.tenant)
         else { return }
+        let replaysList = mayReplayList && since.list < removal.revision
+        let replaysRuns = since.nextCommits.map { $0 < removal.events } ?? false
+        guard replaysList || replaysRuns else { return }
         throw Problems.feeds.revisionBeforeTenant("\(since)", call.tenant)
     }
 }

@@ -49,8 +49,9 @@ package actor LastRuns {
         if !hasAllEvents { position = nil }
         try await applyEvents()
         let unknown = jobs.flatMap {
-            $0.values.map(\.uid).filter {
-                runs[$0].map { $0?.claimed.isAhead(of: now) == true } ?? true
+            $0.values.map(\.uid).filter { job in
+                guard let cached = runs[job] else { return true }
+                return cached?.claimed.isAhead(of: now) == true
             }
         }
         for batch in unknown.slices(ofAtMost: Self.jobsAtOnce) {
@@ -78,6 +79,7 @@ package actor LastRuns {
         defer { isReading = false }
         var times: [UID: Instant] = [:]
         for job in jobs {
+            // Read it unless it is cached, and again if a wrong clock dated it in the future.
             if successes[job].map({ $0?.isAhead(of: now) == true }) ?? true {
                 let neverRan = runs[job].map { $0 == nil } ?? false
                 successes[job] = .some(neverRan ? nil : try await lastSuccess(of: job, at: now))

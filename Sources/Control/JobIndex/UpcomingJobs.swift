@@ -91,7 +91,8 @@ package actor UpcomingJobs {
         at now: Instant
     ) async -> (jobs: [String: JobSummary], isComplete: Bool) {
         let isComplete = isIndexing ? false : await advance(at: now, for: .seconds(1))
-        if !isComplete, !exchange(&isIndexing, with: true) {
+        if !isComplete, !isIndexing {
+            isIndexing = true
             Task {
                 // Pause between rounds, so that other callers get a turn.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {

@@ -98,12 +98,12 @@ enum TokenCommands {
             )
         }
         let role = invocation.text("role").flatMap(Role.init(tokenWord:)) ?? .reader
-        guard role != .worker || app != nil && tenant != "*" else {
+        if role == .worker, app == nil || tenant == "*" {
             throw MemberError(
                 "A worker token must be limited to one app in one tenant. Add --app APP"
             )
         }
-        guard role != .backup || app == nil && tenant == "*" else {
+        if role == .backup, app != nil || tenant != "*" {
             throw MemberError("A backup token is for all tenants and no app. Add --tenant '*'")
         }
         let token = try await create(name: name, tenant: tenant, role: role, app: app) {

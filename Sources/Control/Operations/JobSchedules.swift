@@ -59,6 +59,7 @@ extension Job {
     /// The first time of `schedule` after `instant` that no pause covers.
     package func next(after instant: Instant, by schedule: Schedule?) -> Instant? {
         let pause = pause.flatMap { instant <= $0.end ? $0 : nil }
+        // Search from the end of the pause, if there is one; an endless pause leaves no time.
         guard let start = pause == nil ? instant : pause?.until else { return nil }
         return next(after: start, by: schedule, besides: plannedPauses)
     }

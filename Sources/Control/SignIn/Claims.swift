@@ -91,9 +91,9 @@ struct Claims {
     ///
     /// Entra ID does so beyond 200 groups.
     var hasTooManyGroups: Bool {
-        groups == nil
-            && (members["_claim_names"]?[groupsClaim] != nil
-                || groupsClaim == "groups" && members["hasgroups"] == true)
+        let refersElsewhere = members["_claim_names"]?[groupsClaim] != nil
+        let hasOnlyFlag = groupsClaim == "groups" && members["hasgroups"] == true
+        return groups == nil && (refersElsewhere || hasOnlyFlag)
     }
 
     /// The claim at a path such as `realm_access.roles`; a name may itself contain dots, as URLs

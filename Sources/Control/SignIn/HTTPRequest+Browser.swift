@@ -37,9 +37,13 @@ extension HTTPRequest {
     /// - SeeAlso: W3C, Fetch Metadata Request Headers; RFC 6454, 7.
     func requireSameOrigin(orNone allowsMissing: Bool) throws {
         let isOwn =
-            header("sec-fetch-site").map { $0 == "same-origin" } ?? header("origin").map {
-                $0 == "https://\(host)" || $0 == "http://\(host)"
-            } ?? allowsMissing
+            if let site = header("sec-fetch-site") {
+                site == "same-origin"
+            } else if let origin = header("origin") {
+                origin == "https://\(host)" || origin == "http://\(host)"
+            } else {
+                allowsMissing
+            }
         guard isOwn else {
             throw Problems.signIn.foreignOrigin()
         }

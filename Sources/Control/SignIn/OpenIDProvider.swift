@@ -157,7 +157,7 @@ package struct OpenIDProvider: Sendable {
         let audiences = Set(claims.texts("aud"))
         let parties = claims.texts("azp")
         // Additional audiences are accepted only if `azp` says that the token was issued to us.
-        let isForUs = audiences == [clientID] || audiences.contains(clientID) && !parties.isEmpty
+        let isForUs = audiences == [clientID] || (audiences.contains(clientID) && !parties.isEmpty)
         let checks: KeyValuePairs = [
             "iss": claims.text("iss") == issuer, "aud": isForUs,
             "azp": parties.allSatisfy { $0 == clientID },

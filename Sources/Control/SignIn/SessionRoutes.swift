@@ -22,6 +22,7 @@ struct SessionRoutes: Sendable {
             ),
             Route(Endpoints.sessions, .signedIn, list),
             Route(Endpoints.signOut, .signedIn) { request in
+                // No session has this ID; it completes the error for a caller without a session.
                 let own = request.call.principal.session ?? "of this request"
                 return try await signOut(request.query.isEverywhere ? nil : own, request.call)
             },

@@ -144,7 +144,8 @@ extension HistoryFacts {
             let resumes = present.isEmpty && !former.isEmpty
             let isEdited =
                 version.spec?.value != older?.spec?.value || head.name != older?.head.name
-            if isEdited || added == nil && !resumes { add(.edit, 1, at: head.updated) }
+            let pausesOrResumes = added != nil || resumes
+            if isEdited || !pausesOrResumes { add(.edit, 1, at: head.updated) }
             if let added { add(.pause, 2, at: head.updated, added.summary) }
             if resumes { add(.resume, 2, at: head.updated) }
 

@@ -65,8 +65,10 @@ package struct JobWaits: Sendable {
         if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }
         let first = store.starts.first { $0.pendingStart.queue == start?.queue }
         let isFirst = first?.pendingStart.id == start?.id
-        if let start, isFirst ? first?.refusal == .notDue : start.notBefore > now {
-            return .refused(.notDue)
+        if let start {
+            // The store has judged only the first start of the queue.
+            let isNotDue = isFirst ? first?.refusal == .notDue : start.notBefore > now
+            if isNotDue { return .refused(.notDue) }
         }
         if let reason = nodes.holdReason { return .hold(reason) }
         if start?.cause.isBackfill == true, !isFirst { return .earlierBackfill }

@@ -21,7 +21,9 @@ extension FlowStep {
             let failed = shards.failed.isEmpty ? nil : shards.failed.count
             return [waits.shardsEnded(shards.ended, shards.count, failed)]
         }
-        guard phase == .waiting && !isStandalone || phase == .passed else { return [] }
+        let awaitsUpstream = phase == .waiting && !isStandalone
+        let endedWithoutRun = phase == .passed
+        guard awaitsUpstream || endedWithoutRun else { return [] }
         return flow.after.sorted { $0.key < $1.key }.compactMap { name, required in
             let time = awaited[name]
             guard let state = upstreamStates[name] else {

@@ -69,6 +69,7 @@ package struct WaitReader {
             try await replica.records(kind: .job, tenant: nil, after: key, limit: 1).first?.key
         }
         guard let first = try await firstJob(after: nil) else { return false }
+        // The highest code point sorts after every job name in that tenant.
         let end = ObjectKey(tenant: first.tenant, kind: .job, name: "\u{10FFFF}")
         return try await firstJob(after: end) != nil
     }

@@ -132,7 +132,8 @@ extension WhyFacts {
     package mutating func findOverlappingRun(among runs: some Sequence<RunRecord>) {
         let (time, isPooled) = (at, job.spec.flow.pool != nil)
         let unfinished = runs.filter { run in
-            run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
+            let hadFinished = run.finishedAt.map { $0 <= time } ?? false
+            return run.key.scheduledTime < time && !hadFinished
         }.sorted { $0.id > $1.id }
         overlappingRun =
             unfinished.first { $0.claimedAt <= time }

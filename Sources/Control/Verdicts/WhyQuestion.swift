@@ -63,8 +63,8 @@ package struct WhyQuestion: Equatable, Sendable {
         let end = matchRange.upperBound
         let hasSchedule = timeline.span(at: requested)?.period.schedule != nil
         if let due = timeline.instant(atOrBefore: end), due >= requested { return (due, .due) }
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: end), bare >= requested {
-            return (bare, .excluded)
+        if let nominal = timeline.timeIgnoringCalendars(atOrBefore: end), nominal >= requested {
+            return (nominal, .excluded)
         }
         if let early = timeline.timeBeforeCreation(in: matchRange) { return (early, .due) }
         let other = others.filter(matchRange.contains).min()
@@ -87,10 +87,10 @@ package struct WhyQuestion: Equatable, Sendable {
     private static func resolveLatest(_ now: Instant, _ timeline: JobTimeline) -> Resolved {
         let due = timeline.instant(atOrBefore: now)
         // If this is later than the last due time, a calendar excluded or moved it.
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: now),
-            due.map({ $0 < bare }) ?? true
+        if let nominal = timeline.timeIgnoringCalendars(atOrBefore: now),
+            due.map({ $0 < nominal }) ?? true
         {
-            return (bare, .excluded)
+            return (nominal, .excluded)
         }
         if let withdrawn = timeline.withdrawnStart(scheduledBy: now),
             (due ?? .startOfTime) <= withdrawn.editedAt

@@ -38,9 +38,9 @@ package struct WhyReport: Equatable, Sendable {
         if let pause = facts.job.pause(at: facts.now), !facts.isDeleted {
             add(.paused, Reasons.why.pausedSince(pause.since, pause.until, pause.summary))
         }
-        let introduction = entries.count
+        let verdictStart = entries.count
         decide(facts)
-        collectCauses(from: entries[introduction...], facts)
+        collectCauses(from: entries[verdictStart...], facts)
         if let obstacle = facts.chain?.obstacle(for: facts) {
             explainObstacle(obstacle, facts)
         } else if verdict == .waiting, facts.runs.isEmpty {
@@ -58,11 +58,7 @@ package struct WhyReport: Equatable, Sendable {
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { add(.chain, reason) }
         explainPool(facts)
         for quota in facts.quotas where verdict != .ran { add(.quota, quota) }
-        let others = facts.waiting.count { $0.key.scheduledTime != facts.at }
-        if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
-        if others == facts.waiting.count, let wait = facts.waits?.due().first, !wait.isImminent {
-            add(.more, Reasons.why.oldestWaits(wait.scheduledTime, wait.reason))
-        }
+        explainOtherStarts(facts)
         if let end = facts.waits?.store.cooldownEnd, end > facts.now, verdict != .waiting {
             add(.waiting, Reasons.waits.awaitsCooldown(end))
         }
@@ -146,6 +142,15 @@ package struct WhyReport: Equatable, Sendable {
         let reason = Reasons.waits.runInProgress(run.name.name, run.node, run.claimedAt)
         add(.more, reason)
         causes.append(reason)
+    }
+
+    /// Counts the pending starts of other times; if this time has none, says why the oldest waits.
+    private mutating func explainOtherStarts(_ facts: WhyFacts) {
+        let others = facts.waiting.count { $0.key.scheduledTime != facts.at }
+        if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
+        if others == facts.waiting.count, let wait = facts.waits?.due().first, !wait.isImminent {
+            add(.more, Reasons.why.oldestWaits(wait.scheduledTime, wait.reason))
+        }
     }
 
     private mutating func explainPool(_ facts: WhyFacts) {
@@ -237,16 +242,17 @@ package struct WhyReport: Equatable, Sendable {
             case .excluded, .withdrawn: nil
             case .due, .notDue, .noSchedule: facts.skip
             }
-        if let skip,
-            facts.runs.isEmpty
-                || skip.reason != .after && !(skip.reason == .paused && facts.chainRoot != nil)
-        {
-            explainSkip(skip, facts)
+        if let skip {
+            let isPausedInChain = skip.reason == .paused && facts.chainRoot != nil
+            let isSkippedInChain = skip.reason == .after || isPausedInChain
+            // A skip within a chain is not mentioned if the job has a run for that time anyway.
+            if facts.runs.isEmpty || !isSkippedInChain { explainSkip(skip, facts) }
         }
         if !facts.runs.isEmpty { explainRuns(facts) }
         if let start = facts.start {
+            let awaitsUpstream = start.cause == .after && facts.step?.phase == .waiting
             let reason =
-                start.cause == .after && facts.step?.phase == .waiting
+                awaitsUpstream
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, start.notBefore)
                 : facts.diagnosis?.reason ?? start.formerWait(at: facts.now)
             add(.waiting, reason)
@@ -273,11 +279,10 @@ package struct WhyReport: Equatable, Sendable {
     /// Returns whether it has set the verdict; `false` if the job's chain does not explain the
     /// time.
     private mutating func explainDownstream(_ facts: WhyFacts) -> Bool {
-        guard let first = facts.chainRoot,
-            facts.step != nil
-                || facts.createdAt < facts.at && facts.at <= facts.now
-                    && (first.isExpected || facts.dueStatus == .due)
-        else { return false }
+        guard let first = facts.chainRoot else { return false }
+        let isSinceCreation = facts.createdAt < facts.at && facts.at <= facts.now
+        let isTimeOfChain = first.isExpected || facts.dueStatus == .due
+        guard facts.step != nil || (isSinceCreation && isTimeOfChain) else { return false }
         if facts.step?.isFinished == true {
             explainPruned(facts)
         } else if first.isExpected || facts.step != nil {
@@ -389,14 +394,14 @@ package struct WhyReport: Equatable, Sendable {
     // MARK: What happened
 
     private mutating func explainSkip(_ skip: SkipRange, _ facts: WhyFacts) {
-        let texts = SkipExplanation(skip.reason, facts)
-        verdict = texts.verdict
+        let explanation = SkipExplanation(skip.reason, facts)
+        verdict = explanation.verdict
         if let ahead = facts.decidedAhead, skip.through > facts.now { return add(.missed, ahead) }
-        setting = texts.setting
-        add(texts.verdict == .missed ? .missed : .skipped, Self.range(skip, texts.reason))
+        setting = explanation.setting
+        add(verdict == .missed ? .missed : .skipped, Self.range(skip, explanation.reason))
         guard !facts.isDeleted else { return }
         // The store records the skip, but not the policies in effect then.
-        if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt) {
+        if explanation.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt) {
             add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
         if skip.reason == .overlap, facts.job.spec.overlap == .forbid,
@@ -408,14 +413,11 @@ package struct WhyReport: Equatable, Sendable {
                 return
             }
         }
-        if let remedy = texts.remedy { remedies.append(remedy) }
+        if let remedy = explanation.remedy { remedies.append(remedy) }
         guard !facts.runs.contains(where: \.hasBegun), facts.chainRoot == nil else { return }
+        let waitsForPool = facts.pool != nil && !facts.waiting.isEmpty
         // The pending start replaces the skipped one, and a backfill would wait behind it.
-        if skip.reason == .overlap,
-            facts.job.spec.flow.cooldown != nil || facts.pool != nil && !facts.waiting.isEmpty
-        {
-            return
-        }
+        if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil || waitsForPool { return }
         guard !facts.mayBeBackfilled else { return explainPrunedBackfill(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
     }
@@ -455,8 +457,8 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Whether the run was lost, or is open on a node that is gone.
     static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
-        run.state == .lost
-            || run.state.isOpen && !run.outlivesNode && !facts.liveSessions.contains(run.session)
+        if run.state == .lost { return true }
+        return run.state.isOpen && !run.outlivesNode && !facts.liveSessions.contains(run.session)
     }
 
     private static func attempt(_ run: RunRecord, _ facts: WhyFacts) -> Reason {

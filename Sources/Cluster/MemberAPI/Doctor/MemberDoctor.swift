@@ -64,7 +64,8 @@ package struct MemberDoctor: Sendable {
         await monitor.loop(.selfCheck, every: settings.timings.selfCheck) {
             let results = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
             let failures = results.compactMap { $0.failure(foundBy: settings.name) }
-            let former = exchange(&suspects, with: [])
+            let former = suspects
+            suspects = []
             let lasting = failures.filter { failure in
                 former.contains { $0.member == failure.member && $0.name == failure.name }
             }
@@ -100,7 +101,8 @@ package struct MemberDoctor: Sendable {
         var rounds = 0
         await monitor.loop(.selfCheckWatch, every: settings.timings.selfCheck) {
             let isBroken = monitor.failures[.loop(BackgroundLoop.selfCheck.rawValue)] != nil
-            let former = exchange(&rounds, with: isBroken ? 0 : rounds)
+            let former = rounds
+            if isBroken { rounds = 0 }
             guard isBroken || former > 0 else { return }
             // As in the self-check, a round counts only if the store accepts its report.
             let checkResults = isBroken && former > 0 ? monitor.checkResults : []

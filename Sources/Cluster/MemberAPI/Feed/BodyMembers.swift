@@ -99,11 +99,13 @@ struct BodyMembers {
         let start = offset
         while let byte = next, (0x30...0x39).contains(byte) { offset += 1 }
         let count = offset - start
+        // Up to 18 digits always fit an `Int64`. JSON allows no leading zero.
         guard (1...18).contains(count), bytes[start] != UInt8(ascii: "0") || count == 1 else {
             return false
         }
-        if bytes[start] == UInt8(ascii: "0"), bytes[start - 1] == UInt8(ascii: "-") { return false }
-        return next != UInt8(ascii: ".") && next.map { $0 | 0x20 } != UInt8(ascii: "e")
+        let isMinusZero = bytes[start] == UInt8(ascii: "0") && bytes[start - 1] == UInt8(ascii: "-")
+        let hasFractionOrExponent = next.map { ".eE".utf8.contains($0) } ?? false
+        return !isMinusZero && !hasFractionOrExponent
     }
 
     private mutating func literal(_ literal: String) -> Bool {

@@ -14,7 +14,8 @@ final class Mailbox<Item: Sendable>: Sendable {
     /// Sends an item, and returns `false` if the mailbox is closed.
     func put(_ item: Item) async -> Bool {
         while true {
-            let (isDone, receiver) = state.withLock {
+            // `isSent` is `nil` while the mailbox is full.
+            let (isSent, receiver) = state.withLock {
                 state -> (Bool?, CheckedContinuation<Item?, Never>?) in
                 if state.isClosed { return (false, nil) }
                 if let receiver = state.receiver.take() { return (true, receiver) }
@@ -23,7 +24,7 @@ final class Mailbox<Item: Sendable>: Sendable {
                 return (true, nil)
             }
             receiver?.resume(returning: item)
-            if let isDone { return isDone }
+            if let isSent { return isSent }
             await withCheckedContinuation { continuation in
                 let isFree = state.withLock { state in
                     let isFree = state.isClosed || state.item == nil

@@ -184,11 +184,9 @@ struct LogLocator {
                 try await log.head(of: run.id, timeout: Self.copyTimeout)
             }
             guard let page else { continue }
-            if page.end > (longest?.page.end ?? -1)
-                || page.isComplete && page.end == longest?.page.end
-            {
-                longest = (log, page)
-            }
+            let isLonger = page.end > (longest?.page.end ?? -1)
+            let winsTie = page.isComplete && page.end == longest?.page.end
+            if isLonger || winsTie { longest = (log, page) }
             if longest?.page.isComplete == true { break }
         }
         return longest

@@ -129,10 +129,10 @@ struct RemoteLog: LogReader {
         at now: Instant
     ) -> LogPage {
         // Do not repeat the note to a reader that has already reached the end of some output.
-        let isNew = page.next > offset || evenIfEmpty && page.end == 0
+        let addsNote = page.next > offset || (evenIfEmpty && page.end == 0)
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
         return LogPage(
-            lines: page.lines + (isNew ? [(page.end, note)] : []),
+            lines: page.lines + (addsNote ? [(page.end, note)] : []),
             next: page.next,
             end: page.end,
             isComplete: true,

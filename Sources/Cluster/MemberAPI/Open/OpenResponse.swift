@@ -110,9 +110,9 @@ package final class OpenResponse: Sendable {
     /// between members are exempt: they last only seconds, and must survive a key rotation.
     var isLongLived: Bool {
         state.withLock { state in
-            state.stream != nil
-                || state.grant?.principal.isMember == false
-                    && opened.duration(to: SystemClock.monotonic) >= AccessWatch.interval
+            if state.stream != nil { return true }
+            guard let principal = state.grant?.principal, !principal.isMember else { return false }
+            return opened.duration(to: SystemClock.monotonic) >= AccessWatch.interval
         }
     }
 
@@ -160,11 +160,12 @@ package final class OpenResponse: Sendable {
 extension Principal {
     fileprivate func hasRights(of former: Self) -> Bool {
         func covers(_ role: Role?, _ needed: Role) -> Bool { role.map { $0 >= needed } ?? false }
-        return former.roles.allSatisfy { covers(role(in: $0.key), $0.value) }
-            && apps.allSatisfy {
-                former.roles[$0.key] == nil && former.clusterRole == nil
-                    || former.apps[$0.key] == $0.value
-            }
-            && former.clusterRole.map { covers(clusterRole, $0) } ?? true
+        let keepsRoles = former.roles.allSatisfy { covers(role(in: $0.key), $0.value) }
+        let keepsClusterRole = former.clusterRole.map { covers(clusterRole, $0) } ?? true
+        let hasNoNewAppLimit = apps.allSatisfy { tenant, app in
+            let hadNoAccess = former.roles[tenant] == nil && former.clusterRole == nil
+            return hadNoAccess || former.apps[tenant] == app
+        }
+        return keepsRoles && keepsClusterRole && hasNoNewAppLimit
     }
 }

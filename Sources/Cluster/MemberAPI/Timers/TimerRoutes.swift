@@ -205,11 +205,12 @@ package struct TimerRoutes: Sendable {
         for state in TimerCursor.order.drop(while: { !(start?.state).isNil(or: $0) })
         where wanted.isNil(or: state) && page.next == nil {
             if query.reason != nil, state == .done || state == .cancelled { continue }
+            let isFiltered = query.reason != nil || query.prefix != nil || query.group != nil
             try await operations.timers.readTimers(
                 of: job,
                 state,
                 after: start?.state == state ? start?.position : first,
-                expecting: (query.reason ?? query.prefix ?? query.group) == nil ? limit : .max
+                expecting: isFiltered ? .max : limit
             ) { timer in
                 guard timer.at <= (query.until ?? .endOfTime) else { return false }
                 let cursor = TimerCursor(timer).text

@@ -164,9 +164,8 @@ extension RunFilter {
         self.tenant = tenant
         states = Set(query.states.compactMap(\.known))
         node = query.node
-        guard query.scheduledTime == nil || query.from == nil && query.to == nil else {
-            throw Problems.routes.timeOrRange()
-        }
+        let hasRange = query.from != nil || query.to != nil
+        if query.scheduledTime != nil, hasRange { throw Problems.routes.timeOrRange() }
         from = query.scheduledTime ?? query.from
         through = query.scheduledTime ?? query.to
         if let from, let through, through < from {

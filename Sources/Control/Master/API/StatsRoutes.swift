@@ -16,9 +16,9 @@ struct StatsRoutes: RouteGroup {
             let tenant = request.tenant
             let isPaged = query.page != PageQuery()
             let asksForDays = query.job != nil || query.days != nil
-            if query.day == nil ? isPaged : asksForDays {
-                throw Problems.routes.statsQueryInvalid()
-            }
+            // Only the answer for one day has pages, and it takes neither `job` nor `days`.
+            let isValid = query.day == nil ? !isPaged : !asksForDays
+            guard isValid else { throw Problems.routes.statsQueryInvalid() }
             try await master.store.addUpRuns()
             if request.call.filter.isLimited, query.job == nil {
                 return try await totalsOfApp(query, request.call)

@@ -276,7 +276,8 @@ extension Incident {
     /// A flapping incident still counts as a problem, so this is false for it. The exception is a
     /// job that no node could run because of another incident, which is listed itself.
     fileprivate var isAwaitingQuietPeriod: Bool {
-        healthySince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
+        let isCausedByAnother = topic.kind == .noNode && cause != nil
+        return healthySince != nil && (!isUnstable || isCausedByAnother)
     }
 
     fileprivate var hint: String {

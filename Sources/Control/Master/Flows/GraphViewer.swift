@@ -80,13 +80,14 @@ struct GraphViewer {
     /// The number of downstream jobs that were skipped because `run` failed.
     func countNotRun(after run: RunRecord) async throws -> Int {
         let name = run.name.name
-        let expected = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
-        let jobs = graph.followers(of: name).filter(expected.contains).filter(filter.admits)
+        let dependents = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
+        let jobs = graph.followers(of: name).filter(dependents.contains).filter(filter.admits)
             .compactMap {
                 graph.members[$0]?.uid
             }
         return try await steps(of: jobs, at: run.key.scheduledTime).steps.count {
-            $0?.phase == .passed && $0?.isSkippedByPause == false
+            guard let step = $0 else { return false }
+            return step.endedWithoutRun && !step.isSkippedByPause
         }
     }
 
@@ -168,7 +169,8 @@ struct GraphViewer {
         item.state = OpenEnum(StepState(step, run: run))
         item.reasons =
             run?.approvalWait(job.spec).map { [$0] } ?? step.reasons(under: job.spec.flow)
-        if let run, step.phase == .passed {
+        if let run, step.endedWithoutRun {
+            // The run is from before the chain was retried, so the step is shown as having none.
             item.run = .some(nil)
             item.reasons.append(Reasons.waits.ranBeforeRetry(run.id))
         }
@@ -196,6 +198,10 @@ extension GraphView {
         items = [Encoded(item)]
         isOver = !run.state.isOpen
     }
+}
+
+extension FlowStep {
+    fileprivate var endedWithoutRun: Bool { phase == .passed }
 }
 
 extension StepState {

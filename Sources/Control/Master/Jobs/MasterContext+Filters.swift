@@ -60,6 +60,7 @@ extension MasterContext {
     func jobOrTombstone(_ name: String, in tenant: String) async throws -> ObjectRecord {
         let key = ObjectKey(tenant: tenant, kind: .job, name: name)
         if let record = try await editor.tenancy.objectOrTombstone(key) { return record }
+        // For a missing job, `record` throws the error that suggests a similar name.
         return try await editor.record(key)
     }
 

@@ -33,7 +33,9 @@ struct NextRoutes: RouteGroup {
                 try await master.store.cursors(of: Array(Set(items.map(\.job))))
             }
             let open = items.filter { job, start in
-                cursors?[job].map { !$0.isAhead(of: now) || $0 < start.scheduledTime } ?? true
+                guard let cursor = cursors?[job], cursor.isAhead(of: now) else { return true }
+                // A wrong clock has already decided the times up to the cursor.
+                return cursor < start.scheduledTime
             }
             let own =
                 filter.app.isLimited && found.isComplete
@@ -91,17 +93,17 @@ struct NextRoutes: RouteGroup {
         let members = master.members
         /// Later scheduled times of jobs that are already listed, with the soonest last.
         var later: [Row] = []
-        var ahead = order.next()
+        var nextJob = order.next()
         while items.count < (filter.query.limit ?? 20) {
             let row: Row
-            if let first = later.last, ahead.map({ first.due <= $0.due }) ?? true {
+            if let first = later.last, (nextJob?.due).isNil(orAtLeast: first.due) {
                 later.removeLast()
                 row = first
-            } else if let dueJob = ahead {
+            } else if let dueJob = nextJob {
                 if let until = filter.query.until, dueJob.due > until { return (items, true) }
                 guard scanned < Self.scanLimit else { return (items, false) }
                 if filter.app.admits(dueJob.name) { scanned += 1 }
-                ahead = order.next()
+                nextJob = order.next()
                 guard let found = try await self.row(dueJob, filter, tenant: tenant) else {
                     continue
                 }

@@ -34,7 +34,9 @@ struct RunFinder {
             job = try await master.jobOrTombstone(name, in: call.tenant)
             filter.job = job?.uid
         }
-        guard !query.terms.allSatisfy(\.isWhitespace) || app.isLimited && job == nil else { return }
+        let hasTerms = !query.terms.allSatisfy(\.isWhitespace)
+        let needsJobsOfApp = app.isLimited && job == nil
+        guard hasTerms || needsJobsOfApp else { return }
         let found = try await master.jobs(matching: query.terms, in: call.listedTenant, within: app)
         matching = Set(found.map(\.uid).filter { [named = filter.job] in named.isNil(or: $0) })
     }

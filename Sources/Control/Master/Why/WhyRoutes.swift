@@ -23,7 +23,7 @@ struct WhyRoutes: RouteGroup {
         let first = try await firstJob(of: record, job)
         let root = first.record.uid
         let cursor = try await master.store.cursors(of: [root])[root]
-        let steps = try await chainTimes(of: job, first: first)
+        let timesInChain = try await chainTimes(of: job, first: first)
 
         let timeline = try await timeline(of: first.record, first.job)
         let waiting = try await master.store.pendingStarts(of: record.uid)
@@ -31,16 +31,16 @@ struct WhyRoutes: RouteGroup {
             request.query.at,
             about: record.uid,
             along: timeline,
-            steps: steps,
+            timesInChain: timesInChain,
             waiting: waiting,
             now: now
         )
-        let clock = timeline.scheduleInForce(
+        let schedule = timeline.scheduleInForce(
             at: question.withdrawnAt ?? question.at,
             of: job,
             in: request.query.wording.language
         )
-        var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
+        var facts = WhyFacts(of: record, job, at: question.at, by: schedule, now: now)
         (facts.dueStatus, facts.waiting) = (question.dueStatus, waiting)
         (facts.before, facts.after) = (question.before, question.after)
         facts.next = nextUndecided(after: max(now, cursor ?? now), of: first.job, along: timeline)
@@ -49,16 +49,16 @@ struct WhyRoutes: RouteGroup {
         }
         try await addRecords(of: record, to: &facts)
         facts.mayBeBackfilled = try await mayBeBackfilled(record, facts, along: timeline)
-        if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
-            let held = clock.isPaused ? first.record : record
-            facts.window = try await operations.windows.window(catchingUp: facts.at, of: held)
+        if facts.runs.isEmpty, schedule.isPaused || job.isPaused(at: facts.at) {
+            let paused = schedule.isPaused ? first.record : record
+            facts.window = try await operations.windows.window(catchingUp: facts.at, of: paused)
         }
         if job.spec.isFollower {
-            let isExpected = steps.contains(question.at) || facts.isUnclaimed(after: cursor)
+            let isExpected = timesInChain.contains(question.at) || facts.isUnclaimed(after: cursor)
             facts.chainRoot = (first.record.key.name, isExpected)
             facts.mayReadFirstJob = caller(request).filter.admits(first.record.key.name)
             if facts.runs.isEmpty {
-                facts.chainSkip = try await skip(of: root, at: facts.at, isNeeded: false)?.reason
+                facts.chainSkip = try await skip(of: root, at: facts.at, searchAll: false)?.reason
             }
         }
         try await addWaits(of: record, for: caller(request), to: &facts)
@@ -113,11 +113,12 @@ struct WhyRoutes: RouteGroup {
         _ given: Instant?,
         about job: UID,
         along timeline: JobTimeline,
-        steps: [Instant],
+        timesInChain: [Instant],
         waiting: [PendingStart],
         now: Instant
     ) async throws -> WhyQuestion {
-        let manualStart = steps.last.flatMap {
+        // A time after the newest scheduled one comes from a start outside the schedule.
+        let manualStart = timesInChain.last.flatMap {
             $0 > (timeline.instant(atOrBefore: now) ?? .epoch) ? $0 : nil
         }
         var requested = given ?? manualStart
@@ -128,7 +129,7 @@ struct WhyRoutes: RouteGroup {
             let withdrawnAt = newest.withdrawnAt ?? .startOfTime
             requested = keys.map(\.scheduledTime).filter { $0 > withdrawnAt }.max()
         }
-        var others = waiting.map(\.key.scheduledTime) + steps
+        var others = waiting.map(\.key.scheduledTime) + timesInChain
         if let requested {
             others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(
                 \.key.scheduledTime
@@ -139,7 +140,7 @@ struct WhyRoutes: RouteGroup {
         guard let given, !WhyQuestion.matchRange(of: given).contains(question.at) else {
             return question
         }
-        let skip = try await skip(of: job, at: given, isNeeded: false)
+        let skip = try await skip(of: job, at: given, searchAll: false)
         return WhyQuestion(given, at: now, along: timeline, besides: others, within: skip)
     }
 
@@ -157,8 +158,8 @@ struct WhyRoutes: RouteGroup {
         guard job.spec.isFollower, let name = job.spec.flow.after.keys.min() else {
             return (record, job)
         }
-        let before = try await master.editor.job(name, tenant: record.key.tenant)
-        return try await firstJob(of: before.record, before.job)
+        let upstream = try await master.editor.job(name, tenant: record.key.tenant)
+        return try await firstJob(of: upstream.record, upstream.job)
     }
 
     /// The scheduled times with stored progress, for a job in a chain or pool, or with shards.
@@ -176,8 +177,8 @@ struct WhyRoutes: RouteGroup {
             let open = RunFilter.matching(job: root, states: [.open], limit: Self.countLimit)
             keys += try await master.runs(open).map(\.key)
         }
-        let steps = try await master.store.stepInstants(of: root)
-        let past = steps.filter { !$0.isAhead(of: now) }
+        let stored = try await master.store.stepInstants(of: root)
+        let past = stored.filter { !$0.isAhead(of: now) }
         return Set(past + keys.map(\.scheduledTime).filter { $0 <= now }).sorted()
     }
 
@@ -253,6 +254,7 @@ struct WhyRoutes: RouteGroup {
                 guard let current else { throw error }
                 throw Problems.renames.jobRenamed(name, current)
             }
+            // A tombstone has no spec, so an empty job stands in for it.
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }
     }
@@ -263,12 +265,12 @@ struct WhyRoutes: RouteGroup {
         let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
-        facts.skip = try await skip(of: uid, at: at, isNeeded: facts.runs.isEmpty)
+        facts.skip = try await skip(of: uid, at: at, searchAll: facts.runs.isEmpty)
         if facts.skip?.reason == .overlap {
             facts.findOverlappingRun(among: try await runs(uid, in: (at - .seconds(86_400))...at))
         }
         facts.cursor = try await master.store.cursors(of: [uid])[uid]
-        if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
+        if facts.runs.isEmpty, facts.skip == nil, let cursor = facts.cursor, at <= cursor {
             facts.newerRuns = try await newerRuns(record.uid, than: at, facts.job.spec.keep.runs)
         }
         if facts.runs.contains(where: \.state.isOpen) {
@@ -282,10 +284,10 @@ struct WhyRoutes: RouteGroup {
 
     /// The skipped range that contains `time` and ends soonest.
     ///
-    /// With `isNeeded`, nothing else explains the time, so all later skips are searched if need be.
-    private func skip(of job: UID, at time: Instant, isNeeded: Bool) async throws -> SkipRange? {
+    /// `searchAll` reads all later skips if need be, for a time that nothing else explains.
+    private func skip(of job: UID, at time: Instant, searchAll: Bool) async throws -> SkipRange? {
         let found = try await skips(of: job, covering: time)
-        guard found.skips.isEmpty, isNeeded, !found.isComplete else { return found.skips.first }
+        guard found.skips.isEmpty, searchAll, !found.isComplete else { return found.skips.first }
         return try await master.store.skips(of: job, from: time, through: time, limit: 1).first
     }
 

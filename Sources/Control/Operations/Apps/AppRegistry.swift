@@ -41,7 +41,8 @@ package struct AppRegistry: OperationService {
         let present = try await ledger.values(under: prefix)
         let others = present.filter { $0.name != address }
         let stale = others.filter { Self.isStale($1, at: now) }
-        if token != nil, others.count == present.count {
+        let isNewAddress = others.count == present.count
+        if token != nil, isNewAddress {
             try await ensureCapacity(in: caller.tenant, at: now)
         }
         guard token == nil || others.count - stale.count < Self.executorsPerApp else {

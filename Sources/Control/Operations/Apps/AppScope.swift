@@ -74,7 +74,7 @@ struct AppScope {
     /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
     func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws {
         let isFree = isNew && mayCreate(key.name)
-        guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
+        if key.kind == .job, isFree || owns(key.name, present) { return }
         throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 

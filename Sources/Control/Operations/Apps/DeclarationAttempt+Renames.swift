@@ -108,8 +108,9 @@ extension DeclarationAttempt {
         let followed = Set(code.specs.values.flatMap { SpecMerge.outcomes(in: $0["after"]).keys })
         var newNames: [String: String] = [:]
         let renamed = state.newNames.filter { code.build <= $1.build }.mapValues(\.name)
-        for (old, new) in renamed.sorted(by: { $0.key < $1.key })
-        where names.contains(old) ? !names.contains(new) : followed.contains(old) {
+        for (old, new) in renamed.sorted(by: { $0.key < $1.key }) {
+            let usesOldName = names.contains(old) ? !names.contains(new) : followed.contains(old)
+            guard usesOldName else { continue }
             guard try await editor.current(caller.job(old)) == nil else { continue }
             newNames[old] = new
             guard names.contains(old) else { continue }
@@ -148,6 +149,7 @@ extension Editor {
     package func record(_ key: ObjectKey, orRenamedBy app: String?) async throws -> ObjectRecord {
         if let record = try await current(key) { return record }
         if let renamed = try await job(formerly: key, of: app) { return renamed }
+        // For a missing job, `record` throws the error that suggests a similar name.
         return try await record(key)
     }
 

@@ -119,7 +119,8 @@ struct DeclarationLog: Equatable {
                 || hasUnlisted(record, besides: code, among: live, at: now)
                 || code.process == nil && isRecent
             let isUnfixed = record.state == .refused && since < record.since
-            records[id]?.isReported = isAlive && record.build >= code.build || isUnfixed
+            let isCurrent = isAlive && record.build >= code.build
+            records[id]?.isReported = isCurrent || isUnfixed
         }
     }
 

@@ -29,7 +29,8 @@ package struct LiveWorkers: Sendable {
 
     /// Whether the worker `name`, which last declared its jobs `silence` ago, may be alive.
     func mayInclude(_ name: String, after silence: Duration) -> Bool {
-        builds[name] != nil || !leaving.contains(name) && mayOmitWorker(after: silence)
+        if builds[name] != nil { return true }
+        return !leaving.contains(name) && mayOmitWorker(after: silence)
     }
 
     /// Whether a worker of `build` or a later one may be alive and have `handler`.

@@ -172,9 +172,10 @@ extension Editor {
             }
             let namesake = try await replica.object(uid: UID(digits))
             let holder = try await job(withUUID: digits)
-            guard named.insert(digits).inserted, holder == nil || holder?.key == edit.formerKey,
-                namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true
-            else {
+            let isRepeated = !named.insert(digits).inserted
+            let isHeldByAnother = holder != nil && holder?.key != edit.formerKey
+            let isUIDOfAnother = namesake.map { !$0.isDeleted && $0.key != edit.key } ?? false
+            if isRepeated || isHeldByAnother || isUIDOfAnother {
                 throw Problems.apps.uuidTaken(edit.key.name)
             }
             let job: Value = ["tenant": .string(edit.key.tenant), "name": .string(edit.key.name)]

@@ -35,9 +35,8 @@ struct SpecMerge: Equatable {
             let isMoved = spec["pool"]?.string != pool
             if isMoved { granted["pool"] = .string(pool) }
             let merged = spec["priority"]?.integer
-            if isMoved || merged == nil, (merged ?? 0) != Int64(priority) {
-                granted["priority"] = .of(priority)
-            }
+            let differs = (merged ?? 0) != Int64(priority)
+            if differs, isMoved || merged == nil { granted["priority"] = .of(priority) }
         }
         spec = spec.with(granted)
         kept = Set(kept).union(granted.keys).sorted()

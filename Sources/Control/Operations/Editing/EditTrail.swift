@@ -38,7 +38,8 @@ package struct EditTrail {
         let key = edit.key
         let before = old.flatMap { JSON.parseIfValid($0.body) } ?? [:]
         let after = edit.body.flatMap { JSON.parseIfValid($0) } ?? [:]
-        var verb = edit.body == nil ? "delete" : old == nil ? "create" : "update"
+        var verb = old == nil ? "create" : "update"
+        if edit.body == nil { verb = "delete" }
         var (subject, tenant) = (key.name, key.tenant)
         var writes: [LedgerWrite] = []
         switch key.kind {

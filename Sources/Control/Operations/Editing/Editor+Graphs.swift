@@ -21,7 +21,7 @@ extension Editor {
     ///
     /// - Complexity: One read of the store for each.
     package func graph(around name: String, tenant: String) async throws -> JobGraph {
-        _ = try await job(name, tenant: tenant)
+        _ = try await job(name, tenant: tenant)  // Throws if there is no such job.
         return try JobGraph(try await linkedJobs(to: [name], in: tenant).mapValues(\.member))
     }
 

@@ -47,7 +47,7 @@ extension Editor {
         for reference in references {
             let key = reference.key(in: user.tenant)
             if bodies[key] == nil { bodies[key] = .some(try await current(key)?.body) }
-            guard case let body?? = bodies[key] else {
+            guard let cached = bodies[key], let body = cached else {
                 missing.append(reference)
                 continue
             }

@@ -43,6 +43,7 @@ extension Editor {
             @escaping @Sendable (ObjectRecord, _ moment: Instant) async throws -> ObjectUpdate.Plan
     ) -> ObjectUpdate {
         ObjectUpdate(key: key, expectation: expectation) { present, moment in
+            // For a missing object, `record` throws the error that suggests a similar name.
             let found = if let present { present } else { try await record(key) }
             return try await plan(found, moment)
         }
@@ -89,8 +90,9 @@ extension Editor {
         _ intent: Intent,
         locating: (Problem, _ index: Int) -> Problem
     ) async throws -> [WrittenObject] {
-        let expectation = updates.map(\.expectation).first { !$0.requiresExactState }
-        return try await retryingConflicts(expectation ?? .absent) {
+        let mayRetry = updates.contains { !$0.expectation.requiresExactState }
+        // The expectation only selects whether to retry; each update checks its own.
+        return try await retryingConflicts(mayRetry ? .anything : .absent) {
             let moment = await clock.timestamp()
             var budget = CommitBudget()
             var planned: [(present: ObjectRecord?, plan: ObjectUpdate.Plan)] = []
@@ -104,15 +106,14 @@ extension Editor {
                 try budget.add(planned[index].plan.edit?.body?.count ?? 0, replacing: present)
             }
             let edits = planned.compactMap(\.plan.edit)
-            let known = planned.flatMap(\.plan.tolerated)
+            let tolerated = planned.flatMap(\.plan.tolerated)
             let records =
                 edits.isEmpty
-                ? [] : try await change(edits, as: caller, intent, tolerating: known).records
+                ? [] : try await change(edits, as: caller, intent, tolerating: tolerated).records
             let written = Dictionary(records.map { ($0.key, $0) }) { first, _ in first }
             return try planned.map { present, plan in
-                guard let record = plan.edit.map({ written[$0.key] }) ?? present else {
-                    throw Problems.edits.commitEmpty()
-                }
+                let result = if let edit = plan.edit { written[edit.key] } else { present }
+                guard let record = result else { throw Problems.edits.commitEmpty() }
                 var action: Manifest.Action = present == nil ? .create : .update
                 if record.isDeleted { action = .delete }
                 if plan.edit == nil { action = .unchanged }

@@ -221,14 +221,14 @@ struct ManifestReader {
             case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
         // A caller that may not edit the object must not confirm a guessed value by "unchanged".
-        let isNew = split.isChanged || split.hasPlainValue && caller.app != nil
+        let countsAsChanged = split.isChanged || (split.hasPlainValue && caller.app != nil)
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
-        if old == split.spec, !isNew {
+        if old == split.spec, !countsAsChanged {
             return ManifestStep(kind, key.name, .unchanged, warnings: split.warnings)
         }
         let edit = Editor.put(split.body, as: key, expecting: .unchanged(present))
         var step = ManifestStep(kind, edit, from: old, to: split.spec)
-        if isNew { step.noteUpdate(SpecDiff.encryptedValueChanged) }
+        if countsAsChanged { step.noteUpdate(SpecDiff.encryptedValueChanged) }
         step.warnings = split.warnings
         return step
     }

@@ -23,7 +23,7 @@ extension SpecWithEncryptedValues {
         let old = Self.decrypted(key, body: body, by: vault)
         let isSameDestination = body["spec"].map { Channel.keepsSecrets(written, of: $0) } ?? false
         let hasNothingToLose = present == nil || !Channel.missingSecrets(inStored: body).isEmpty
-        let mayLack = hasNothingToLose || old == nil && isSameDestination
+        let mayLack = hasNothingToLose || (old == nil && isSameDestination)
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
             guard let text = written[name]?.string, !SecretReference.isIndicated(by: text) else {

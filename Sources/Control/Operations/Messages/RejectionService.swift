@@ -63,6 +63,7 @@ package struct RejectionService: OperationService {
             try await work()
         }
         defer { task.cancel() }
+        // The pause returns `false` if the end of the work cancels it.
         if await timeout.value { return "timed out" }
         do { try await task.value } catch { return "\(error)" }
         return nil

@@ -26,6 +26,7 @@ package struct CalendarService: OperationService {
         let update = ObjectUpdate(key: key, expectation: expectation) { present, moment in
             if present == nil { try ObjectName.check(name) }
             let expecting = try expectation.edit(of: key, on: present)
+            // An edit of a certain version needs the calendar to exist; this throws otherwise.
             if case .version? = expecting { _ = try await editor.record(key) }
             return try await plan(spec, over: present, key, expecting, at: moment)
         }

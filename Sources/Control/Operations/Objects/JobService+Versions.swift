@@ -14,6 +14,7 @@ extension JobService {
         as caller: Caller
     ) async throws -> ListPage<Encoded<JobVersionView>> {
         let found = try await editor.tenancy.objectOrTombstone(caller.job(name))
+        // For a missing job, `record` throws the error that suggests a similar name.
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
         let archive = editor.formerVersions(of: record.uid)

@@ -120,14 +120,16 @@ package struct JobService: OperationService {
                 ? JobDocument.keepingTimes(of: value)
                 : try await editor.tenant(key.tenant).completing(value, replacing: present)
             let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
+            // An edit of a certain version needs the job to exist; this throws otherwise.
             if case .version = expecting { _ = try await editor.record(key) }
             var pause = former?.pause.map(Pause.init(lenient:))
             pause?.since = moment
+            let isPauseOver = (pause?.until ?? .endOfTime) <= moment
             var job =
                 if let present, expecting != .absent {
                     Editor.job(present, replacedBy: spec, at: moment)
                 } else {
-                    Job(spec: spec, pause: (pause?.until ?? .endOfTime) > moment ? pause : nil)
+                    Job(spec: spec, pause: isPauseOver ? nil : pause)
                 }
             if present == nil { job.applySet = former?.head.applySet }
             return ObjectUpdate.Plan(

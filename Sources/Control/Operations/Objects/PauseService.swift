@@ -175,10 +175,11 @@ package struct PauseService: OperationService {
         let now = clock.now
         let periods = job.periods
         let starts = [.startOfTime] + periods.map(\.through)
-        let spans = Array(zip(starts, periods))
-        let paused = spans.last { $1.isPaused && $0 < now }
+        let spans = zip(starts, periods).map { (start: $0, period: $1) }
+        let paused = spans.last { $0.period.isPaused && $0.start < now }
         // One pause may span several periods.
-        let since = spans.last { !$1.isPaused && $0 < (paused?.0 ?? now) }?.1.through
+        let beforePause = spans.last { !$0.period.isPaused && $0.start < (paused?.start ?? now) }
+        let since = beforePause?.period.through
         return try await stoppedTimes(of: record, in: (since ?? .startOfTime)..<Instant.endOfTime)
     }
 

@@ -80,11 +80,12 @@ package struct Accounts: Sendable {
             let blank = User(["name": .of(user?.name)])
             // The entry reveals the former roles, so they too must all be in that tenant.
             let hadNoRole = old?.hasRole != true
-            let only = hadNoRole || old?.onlyTenant == user?.onlyTenant ? user?.onlyTenant : nil
+            let staysInTenant = hadNoRole || old?.onlyTenant == user?.onlyTenant
+            let onlyTenant = staysInTenant ? user?.onlyTenant : nil
             let entry = AuditEntry(
                 action,
                 user?.name ?? source.name,
-                in: tenant ?? only ?? AuditEntry.cluster,
+                in: tenant ?? onlyTenant ?? AuditEntry.cluster,
                 by: source,
                 at: now(),
                 diff: SpecDiff.lines(from: (old ?? blank).value, to: (state.user ?? blank).value)

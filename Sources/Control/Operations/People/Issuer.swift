@@ -33,7 +33,7 @@ enum Issuer: Equatable, Sendable {
         case .tenant(let name): user.onlyTenant == name
         // The issuer may have been any tenant's admin, who would gain all the new rights.
         case .unknown:
-            user.onlyTenant != nil && user.onlyTenant == former.onlyTenant
+            (user.onlyTenant != nil && user.onlyTenant == former.onlyTenant)
                 || !user.hasRights(beyond: former)
         }
     }

@@ -149,8 +149,8 @@ package struct RepairService: OperationService {
         let name = run.name.name
         let time = run.key.scheduledTime
         guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
-        let scope: FlowOrder.Rerun.Scope =
-            isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
+        var scope: FlowOrder.Rerun.Scope = run.state.isSuccessful ? .withoutDownstream : .failure
+        if isAgain { scope = .always }
         let order = FlowOrder.Rerun(record.uid, time, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job

@@ -22,6 +22,7 @@ extension RunService {
     ) async throws -> [String] {
         try caller.require(.retryRun)
         let record = try await editor.record(caller.job(name))
+        // Throws unless the caller may access every connected job.
         _ = try await graph(around: name, as: caller)
         try await requireApprover(toRetry: scheduledTime, from: name, caller)
         let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(scheduledTime)"])

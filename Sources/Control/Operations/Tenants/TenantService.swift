@@ -28,6 +28,7 @@ package struct TenantService: OperationService {
                 .first?.key
             {
                 names.insert(key.tenant)
+                // This key sorts after all of this tenant's, and before the next tenant's.
                 after = ObjectKey(tenant: key.tenant + "\u{1}", kind: kind, name: "")
             }
         }

@@ -55,7 +55,8 @@ package struct TokenService: OperationService {
     ) async throws -> [ObjectRecord] {
         let tokens = try await list(as: caller).filter { record in
             guard let scope = TokenScope(record), isSelected(scope) else { return false }
-            return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
+            guard scope.creator == name else { return false }
+            return scope.expires.map { $0 > clock.now } ?? true
         }
         if policy == .revoked, !tokens.isEmpty {
             _ = try await editor.change(tokens.map { Editor.delete($0) }, as: caller, .once)

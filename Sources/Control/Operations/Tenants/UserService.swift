@@ -60,6 +60,7 @@ package struct UserService: OperationService {
         try caller.require(.manageUsers)
         let blank = try User(name: request.name)
         var fields = request.fields
+        // `?? nil` treats a field that is null like one that is absent.
         if (fields.role ?? nil) == nil, (fields.clusterRole ?? nil) == nil {
             fields.role = OpenEnum(.reader)
         }

@@ -196,9 +196,8 @@ package struct TimerService: OperationService {
             let record = try await read()
             // An outbox knows its app from its job's name, which has no capitals.
             let owner = try timerBatcher.job(of: record).spec.task.app
-            if owner == app || caller.role != .worker && owner?.lowercased() == app {
-                return record
-            }
+            if owner == app { return record }
+            if caller.role != .worker, owner?.lowercased() == app { return record }
         } catch  where error.problem.kind == .notFound {}
         throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
     }

@@ -39,9 +39,9 @@ extension WindowService {
             let window = MaintenanceWindow(lenient: stored)
             let failure = window.catchUpFailure
             guard failure.map(Self.isTransient) != true,
-                let behind = window.pendingJobs,
-                let name = behind.first(where: { $0 == failure?.values["job"]?.string })
-                    ?? behind.first
+                let pending = window.pendingJobs,
+                let name = pending.first(where: { $0 == failure?.values["job"]?.string })
+                    ?? pending.first
             else { return nil }
             return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), failure)
         }
