@@ -143,7 +143,7 @@ extension NodeContext {
         )
     }
 
-    /// Takes this node out of the race while its runner reports that the host can start no tasks.
+    /// Stops this node's claims while its runner reports that the host can start no tasks.
     func record(hostError error: String?) async {
         let hadError = health.conditions.hostError != nil
         health.change { $0.hostError = error }

@@ -50,6 +50,7 @@ extension NodeContext {
             let write = profile.write(for: session)
             if write != written {
                 if written == nil { try await operations.payloadForms.recordDefault() }
+                // If the write fails, what the store has is unknown.
                 written = nil
                 try await store.post([write])
                 written = write

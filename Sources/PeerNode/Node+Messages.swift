@@ -80,8 +80,9 @@ final class PendingSends: Sendable {
     /// Returns `false` if the run's output is being mailed already.
     func beginMail(of run: RunID) -> Bool {
         mails.withLock { mails in
-            defer { mails[run] = mails[run] ?? false }
-            return mails[run] == nil
+            guard mails[run] == nil else { return false }
+            mails[run] = false
+            return true
         }
     }
 

@@ -29,6 +29,7 @@ extension NodeContext {
         async let copying: Void = handOverLogs()
         await wait(atMost: rest) { await !dispatcher.hasUnconfirmedClaims }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
+        // The rest of the grace is worth using only while the session is still trusted.
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
         if case let unmailed = mailings.mailCount, unmailed > 0 {
             log.error("message.not-sent", ["runs": "\(unmailed)", "why": "the node is stopping"])

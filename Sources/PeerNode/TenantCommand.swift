@@ -63,8 +63,9 @@ enum TenantCommand {
         let text = try HostRuleText(at: path).adding(lines)
         // An invalid rule would stop all tasks on this host.
         _ = try HostRuleReader.read(text.text, path: path)
-        let isChanged = try [create(user: name), create(folder: folder), !lines.isEmpty]
-        guard isChanged.contains(true) else {
+        let isUserNew = try create(user: name)
+        let isFolderNew = try create(folder: folder)
+        guard isUserNew || isFolderNew || !lines.isEmpty else {
             print("✓ the tenant \(tenant) is already set up; nothing has changed")
             return 0
         }

@@ -85,7 +85,8 @@ extension RunLogWriter {
     }
 
     private func scheduleLogStoreCheck() {
-        guard !exchange(&health.isCheckScheduled, with: true) else { return }
+        guard !health.isCheckScheduled else { return }
+        health.isCheckScheduled = true
         schedule(after: .seconds(2)) { writer in
             writer.health.isCheckScheduled = false
             writer.health.updateFile(at: SystemClock.monotonic)

@@ -41,8 +41,9 @@ struct OutputBacklog: Sendable {
         if tail.isEmpty, head.size + size <= limit / 2 {
             return head.append(bytes, in: range, prefix: start, from: stream, at: now)
         }
-        let capacity = min(Self.pieceLimit, limit / 16) - (tail.last?.size ?? .max)
-        if capacity < size { tail.append(LogBatch()) }
+        let pieceSize = min(Self.pieceLimit, limit / 16)
+        let fitsLastPiece = tail.last.map { $0.size + size <= pieceSize } ?? false
+        if !fitsLastPiece { tail.append(LogBatch()) }
         tail[tail.endIndex - 1].append(bytes, in: range, prefix: start, from: stream, at: now)
         tailSize += size
         while tailSize > limit - limit / 2, tail.count > 1, let oldest = tail.popFirst() {

@@ -9,8 +9,8 @@ extension RunLogWriter {
     struct ShortLogs {
         var waiting: [WholeLog] = []
         fileprivate var isWriting = false
-        /// The log for whose commit a deadline has been set.
-        fileprivate var delayed: RunID?
+        /// The oldest waiting log at the time when a deadline for the commit was last set.
+        fileprivate var firstLogWithDeadline: RunID?
         /// When the latest run began.
         var lastBegin: MonotonicInstant?
     }
@@ -18,8 +18,8 @@ extension RunLogWriter {
     /// How long a log waits for others to share its commit, once no commit is in progress.
     private static let commitDelay = Duration.milliseconds(3)
     /// The number of logs that is worth a commit without waiting for more.
-    private static let commitSize = OrderBatch.countLimit
-    private static let commitLimit = 256
+    private static let enoughLogsForCommit = OrderBatch.countLimit
+    private static let maxLogsPerCommit = 256
 
     /// Records a run's start, and returns whether it closely follows another while the log store is
     /// healthy.
@@ -37,12 +37,13 @@ extension RunLogWriter {
     /// Starts a commit of the short logs once they are many, or once no run is active.
     func storeShortLogs(isOverdue: Bool = false) {
         guard !shortLogs.isWriting, let first = shortLogs.waiting.first?.run else { return }
-        if isOverdue || shortLogs.waiting.count >= Self.commitSize
+        if isOverdue || shortLogs.waiting.count >= Self.enoughLogsForCommit
             || withManager({ $0.runs.isEmpty })
         {
             shortLogs.isWriting = true
             manager.spawn { await $0.logWriter.writeShortLogs() }
-        } else if exchange(&shortLogs.delayed, with: first) != first {
+        } else if shortLogs.firstLogWithDeadline != first {
+            shortLogs.firstLogWithDeadline = first
             schedule(after: Self.commitDelay) {
                 $0.storeShortLogs(isOverdue: $0.shortLogs.waiting.first?.run == first)
             }
@@ -50,12 +51,12 @@ extension RunLogWriter {
     }
 
     private func writeShortLogs() async {
-        let batch = Array(shortLogs.waiting.prefix(Self.commitLimit))
+        let batch = Array(shortLogs.waiting.prefix(Self.maxLogsPerCommit))
         shortLogs.waiting.removeFirst(batch.count)
-        let stored: Void? = await ifSuccessful {
-            try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
-        }
-        let isStored = stored != nil
+        let isStored =
+            await ifSuccessful {
+                try await callLogStore(.storeCall("add")) { try await sink.add(batch) }
+            } != nil
         isSinkDegraded = !isStored
         withManager { manager in
             manager.reporter.batchingJournalWrites {

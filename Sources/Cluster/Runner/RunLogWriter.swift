@@ -101,7 +101,8 @@ final class RunLogWriter {
     }
 
     private func scheduleFlush(after delay: Duration = flushDelay) {
-        guard !exchange(&isFlushArmed, with: true) else { return }
+        guard !isFlushArmed else { return }
+        isFlushArmed = true
         schedule(after: delay) { $0.flush() }
     }
 

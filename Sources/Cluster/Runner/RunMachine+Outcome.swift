@@ -9,6 +9,7 @@ extension RunMachine {
         let isLostInApp = state == .lost && rules.isRemote
         let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
         let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
+        let isConfirmedLoss = state == .lost && unconfirmed == nil
         let unread = podLogError.map {
             Reasons.endings.podLogUnread(status?.description ?? "an error", $0)
         }
@@ -20,10 +21,8 @@ extension RunMachine {
             remoteUnconfirmedEnd?.note,
             isLostInApp && stop != nil && hasHandlerStopped
                 ? Reasons.endings.handlerStopped() : nil,
-            state == .lost && unconfirmed == nil && isCutShortByOutage
-                ? Reasons.endings.stoppedByRota() : nil,
-            state == .lost && unconfirmed == nil && rules.isRequest
-                ? Reasons.endings.requestUnanswered() : nil,
+            isConfirmedLoss && isCutShortByOutage ? Reasons.endings.stoppedByRota() : nil,
+            isConfirmedLoss && rules.isRequest ? Reasons.endings.requestUnanswered() : nil,
             leftoverNote,
             survivedKill ? Reasons.endings.survivedKill() : nil,
         ]

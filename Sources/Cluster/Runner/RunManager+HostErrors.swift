@@ -47,14 +47,15 @@ extension RunManager {
         tryStart()
     }
 
-    /// Takes the node out of the race, and then gives `run` back.
+    /// Tells the node to stop claiming runs, and then gives `run` back.
     func giveBack(_ run: RunID, forHostError error: String, as reason: Reason? = nil) {
         record(hostError: error)
         handle(.declined(reason ?? Reasons.endings.hostCannotStart(error)), for: run)
     }
 
     private func tryStart() {
-        guard !exchange(&fitness.isTrying, with: true) else { return }
+        guard !fitness.isTrying else { return }
+        fitness.isTrying = true
         let trial = fitness.trial
         let checksJournal = exchange(&fitness.isJournalInDoubt, with: false)
         let suspects = exchange(&fitness.suspects, with: [])
@@ -88,7 +89,8 @@ extension RunManager {
 
     private func record(hostError error: String?) {
         if exchange(&fitness.error, with: error) != error { fitness.report(error) }
-        guard error != nil, !exchange(&fitness.isRetryArmed, with: true) else { return }
+        guard error != nil, !fitness.isRetryArmed else { return }
+        fitness.isRetryArmed = true
         schedule(after: Self.trialInterval) { manager in
             manager.fitness.isRetryArmed = false
             manager.tryStart()

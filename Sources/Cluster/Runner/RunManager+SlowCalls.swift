@@ -15,7 +15,8 @@ extension RunManager {
     var slowCalls: [RunID] { runs.filter { $1.isSlowCall }.map(\.key) }
 
     func scheduleSlowCallCheck() {
-        guard !exchange(&isSlowCallCheckArmed, with: true) else { return }
+        guard !isSlowCallCheckArmed else { return }
+        isSlowCallCheckArmed = true
         schedule(after: Self.slowCallInterval) { $0.checkSlowCalls() }
     }
 

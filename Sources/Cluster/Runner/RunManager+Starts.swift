@@ -27,7 +27,8 @@ extension RunManager {
 
     /// Begins the next order at `time`, with only one such timer, since each would arm another.
     func resumeStarts(at time: MonotonicInstant) {
-        guard !exchange(&starts.isResumeArmed, with: true) else { return }
+        guard !starts.isResumeArmed else { return }
+        starts.isResumeArmed = true
         schedule(at: time) { manager in
             manager.starts.isResumeArmed = false
             manager.startNext()
@@ -97,6 +98,7 @@ extension RunManager {
         starts.tasks[run] = nil
         defer { startNext() }
         guard let entry = runs[run] else {
+            // The run has ended meanwhile, so a command that has started after all is killed.
             guard case .success(.shell(let late)) = prepared.work else { return }
             let task = ShellRun(late, on: loop) { _ in }
             task.end(.kill, in: snapshotOfThisTurn())

@@ -48,36 +48,48 @@ extension RunManager {
         for item in report.items {
             let run = item.run
             let wasUnstarted = runs[run]?.lease?.isUnstarted == true
-            let isNew = runs[run]?.lease?.owner == nil
-            // Swift 6.2 refuses `entry` and `self` together on the right of `||`.
-            guard let entry = runs[run], case let order = entry.order, !isNew || isTrusted(order),
-                case let lease = leaseLength(for: order),
-                let outcome = entry.lease?.handle(item, from: worker, granting: lease, at: now)
+            let wasUnowned = runs[run]?.lease?.owner == nil
+            guard let entry = runs[run],
+                let (outcome, lease) = apply(item, from: worker, to: entry, at: now)
             else {
                 response.runs[run.text] = WorkResponse.refusal
                 continue
             }
-            if isNew, let owner = entry.lease?.owner {
+            if wasUnowned, let owner = entry.lease?.owner {
                 // The facts of an inherited run are already stored, and must not be replaced.
                 if wasUnstarted { logWriter.logs[run]?.record(build: owner.build) }
                 logWriter.addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { logWriter.collect(outcome.output, from: .out, of: run) }
-            let isVoid = outcome.end?.state.isSuccessful == true && entry.isSuccessBarred
-            if let end = outcome.end, end.state == .lost || isVoid {
+            let isIgnoredSuccess = outcome.end?.state.isSuccessful == true && entry.isSuccessBarred
+            if let end = outcome.end, end.state == .lost || isIgnoredSuccess {
                 handle(.ended(.cancelled(end.reason)), for: run)
             } else if let end = outcome.end {
                 close(run, end)
             } else {
                 barSuccessIfNeeded(of: entry, after: outcome.output)
             }
-            response.runs[run.text] = isVoid ? WorkResponse.refusal : outcome.response
+            response.runs[run.text] = isIgnoredSuccess ? WorkResponse.refusal : outcome.response
             if outcome.response["go"] == true { response.grant(lease, to: run.text) }
             if outcome.response != WorkResponse.refusal, outcome.end == nil, let trust {
                 cancelledBy = trust.until + WorkerLease.cancelMargin
             }
         }
         return response
+    }
+
+    /// Passes a reported run to its lease; returns `nil` if it has none or may not be taken.
+    private func apply(
+        _ item: WorkReport.Item,
+        from worker: WorkerID,
+        to entry: Active,
+        at now: MonotonicInstant
+    ) -> (outcome: WorkerLease.Outcome, lease: Duration)? {
+        // A worker may take a run only while the node's session is known to be valid.
+        if entry.lease?.owner == nil, !isTrusted(entry.order) { return nil }
+        let length = leaseLength(for: entry.order)
+        let outcome = entry.lease?.handle(item, from: worker, granting: length, at: now)
+        return outcome.map { ($0, length) }
     }
 
     /// How long a lease to grant: it must expire before another node could take the run over.
@@ -135,7 +147,8 @@ extension RunManager {
     }
 
     private func armLeaseCheck() {
-        guard !exchange(&isLeaseCheckArmed, with: true) else { return }
+        guard !isLeaseCheckArmed else { return }
+        isLeaseCheckArmed = true
         schedule(after: .milliseconds(500)) { $0.checkLeases() }
     }
 

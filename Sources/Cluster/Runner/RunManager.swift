@@ -163,14 +163,15 @@ package actor RunManager: EventLoopActor {
         let end = SystemClock.monotonic + .microseconds(500)
         batchHosts = [:]
         defer { batchHosts = nil }
-        var journaled = 0
+        // Orders that are journaled together also begin together, even if the time is up.
+        var leftInBatch = 0
         while !waiting.isEmpty {
             if !isStopping, let time = starts.busyUntil { return resumeStarts(at: time) }
-            if journaled == 0 {
+            if leftInBatch == 0 {
                 guard SystemClock.monotonic < end else { return schedule { $0.startNext() } }
-                journaled = max(1, journalNextCalls())
+                leftInBatch = max(1, journalNextCalls())
             }
-            journaled -= 1
+            leftInBatch -= 1
             if let order = waiting.popFirst() { begin(order) }
         }
     }
@@ -288,9 +289,8 @@ package actor RunManager: EventLoopActor {
 
     /// Stops or resumes reading from a task, so that it waits while the log store catches up.
     func setPaused(_ isPaused: Bool, outputOf run: RunID) {
-        guard let entry = runs[run], exchange(&entry.isPaused, with: isPaused) != isPaused else {
-            return
-        }
+        guard let entry = runs[run], entry.isPaused != isPaused else { return }
+        entry.isPaused = isPaused
         if isPaused { entry.task?.pauseOutput() } else { entry.task?.resumeOutput() }
     }
 

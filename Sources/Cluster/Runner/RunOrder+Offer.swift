@@ -41,10 +41,10 @@ extension RunOrder {
     package var offer: Value? {
         guard case .worker(let task) = spec.task else { return nil }
         // If the job has its own payload, that includes the timer's through a template.
-        let given = task.payload == .null ? payload : nil
+        let timerPayload = task.payload == .null ? payload : nil
         let values = TaskVariables.values(for: self, secrets: [:])
         guard ifValid({ try spec.checkFilledSize(with: values) }) != nil,
-            let payload = given.map({ JSON.portable($0) ?? .string($0) })
+            let payload = timerPayload.map({ JSON.portable($0) ?? .string($0) })
                 ?? ifValid({ try filling(task.payload, with: values) })
         else { return nil }
         let key = grant.key
@@ -57,8 +57,8 @@ extension RunOrder {
             "key": .string(idempotencyKey), "retries_left": .of(retriesLeft),
             "guard": GuardRow(self).primaryKey,
         ]
-        if given != nil || payload != .null {
-            let text = given ?? String(decoding: JSON.bytes(payload), as: UTF8.self)
+        if timerPayload != nil || payload != .null {
+            let text = timerPayload ?? String(decoding: JSON.bytes(payload), as: UTF8.self)
             offer["payload_text"] = .string(text)
         }
         offer["local_time"] = localTime.map { .string($0.rfc3339) }

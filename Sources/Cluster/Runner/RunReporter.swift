@@ -78,12 +78,12 @@ final class RunReporter {
     private func holdUntilLogIsStored(_ runReport: RunReport) -> Bool {
         let run = runReport.run
         let isShort = logWriter.hasShortLog(of: run)
-        guard isShort || logWriter.sink.isShared && logWriter.logs[run]?.isFailing == false else {
-            return false
-        }
+        let awaitsSharedStore = logWriter.sink.isShared && logWriter.logs[run]?.isFailing == false
+        guard isShort || awaitsSharedStore else { return false }
         let timeout = logWriter.sink.isShared ? Self.sharedReportTimeout : Self.reportTimeout
         heldReports[run] = (runReport, SystemClock.monotonic + timeout, isShort)
-        if !exchange(&isReportWatchArmed, with: true) {
+        if !isReportWatchArmed {
+            isReportWatchArmed = true
             scheduleRelease(at: SystemClock.monotonic + Self.reportTimeout)
         }
         return true

@@ -308,9 +308,10 @@ package actor RunnerServer: EventLoopActor {
             return [manager.cancelledBy, forResults].compactMap(\.self).max()
         }
         guard end != heldUntil else { return }
-        if let heldUntil, end.map({ $0 < heldUntil }) ?? true, !mayShorten {
+        if let heldUntil, end.isNil(orAtMost: heldUntil), !mayShorten {
             // Shortening it at once would cost two writes for every run.
-            guard !exchange(&isHoldCheckArmed, with: true) else { return }
+            guard !isHoldCheckArmed else { return }
+            isHoldCheckArmed = true
             return schedule(after: .milliseconds(100)) {
                 $0.isHoldCheckArmed = false
                 $0.updateHold(mayShorten: true)

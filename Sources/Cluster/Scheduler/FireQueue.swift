@@ -27,7 +27,7 @@ struct FireQueue: Sendable {
         /// The smallest millisecond offset filed; a lower bound, since that job may have left.
         var minOffset: UInt16 = 999
         /// Whether every slot was filed at the whole second.
-        var isWhole = true
+        var isOnFullSecond = true
     }
 
     private struct Second: Comparable, Sendable {
@@ -87,11 +87,12 @@ struct FireQueue: Sendable {
         _ jobs: inout JobTable
     ) {
         var bucket = buckets[Int(bucketRef.bucket)]
-        var rest = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
-        if !(0..<1_000).contains(rest) {
+        var offset = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
+        if !(0..<1_000).contains(offset) {
+            // The reference is stale: its bucket is vacant now, or holds another second.
             bucketRef = self.bucketRef(at: bucketRef.time)
             bucket = buckets[Int(bucketRef.bucket)]
-            rest = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
+            offset = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
         }
         record.links = Self.links(next: bucket.head, previous: bucketRef.bucket | Self.toBucket)
         record.location = .bucket
@@ -99,8 +100,8 @@ struct FireQueue: Sendable {
             jobs[record: JobSlot(bucket.head)].setPrevious(UInt32(slot))
         }
         bucket.head = UInt32(slot)
-        bucket.minOffset = min(bucket.minOffset, UInt16(truncatingIfNeeded: rest))
-        bucket.isWhole = bucket.isWhole && rest == 0
+        bucket.minOffset = min(bucket.minOffset, UInt16(truncatingIfNeeded: offset))
+        bucket.isOnFullSecond = bucket.isOnFullSecond && offset == 0
         buckets[Int(bucketRef.bucket)] = bucket
         count += 1
     }
@@ -200,7 +201,7 @@ struct FireQueue: Sendable {
     struct List {
         let second: Int64
         /// Whether all were filed at the full second.
-        let isWhole: Bool
+        let isOnFullSecond: Bool
         var slots: [JobSlot] = []
     }
 
@@ -210,7 +211,7 @@ struct FireQueue: Sendable {
             guard bucketBySecond[entry.second] == entry.bucket else { continue }
             let bucket = buckets[Int(entry.bucket)]
             vacate(entry.bucket)
-            var list = List(second: bucket.second, isWhole: bucket.isWhole)
+            var list = List(second: bucket.second, isOnFullSecond: bucket.isOnFullSecond)
             var next = bucket.head
             while next != Self.noSlot {
                 list.slots.append(JobSlot(next))

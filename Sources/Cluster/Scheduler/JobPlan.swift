@@ -44,7 +44,7 @@ struct JobPlan: Sendable {
         func hash(into hasher: inout Hasher) { hasher.combine(hash) }
 
         static func == (lhs: HashedOutline, rhs: HashedOutline) -> Bool {
-            lhs === rhs || lhs.hash == rhs.hash && lhs.outline == rhs.outline
+            lhs === rhs || (lhs.hash == rhs.hash && lhs.outline == rhs.outline)
         }
     }
 

@@ -169,6 +169,7 @@ struct JobRecord: Sendable {
         } else if job.position != .startOfTime {
             (code, overflow) = (Self.overflowCode, time)
         }
+        // `job` has no shard, load marker or location, so those bits stay.
         let kept: UInt64 =
             Self.shardMask << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
         state =

@@ -17,12 +17,12 @@ struct Ranking: Sendable {
         var referenceCount: Int
         /// For jobs that run in workers, the number of references by handler.
         var handlers: [String: Int] = [:]
-        /// The eligible nodes as of `membership`; empty if unused or this node is ineligible.
+        /// The eligible nodes as of `changeCount`; empty if unused or this node is ineligible.
         var eligible: [Candidate] = []
         /// This node's rank in each shard (a fixed group of jobs), computed on first use.
         var ranks: [Int16] = []
-        /// The value of the ranking's change counter for which this cache is valid.
-        var membership = 0
+        /// The ranking's `changeCount` for which this cache is valid.
+        var changeCount = 0
         /// Whether the eligible nodes are the same as for a job that any node may run.
         var usesDefaultOrder = false
     }
@@ -35,7 +35,7 @@ struct Ranking: Sendable {
     let me: NodeName
     private var candidates: [Candidate] = []
     /// Counts the changes of `candidates`, loads included.
-    private var membership = 1
+    private var changeCount = 1
     private var indexes: [Key: RankingGroup]
     private var caches: [Cache?]
     private var vacant: [RankingGroup] = []
@@ -60,11 +60,11 @@ struct Ranking: Sendable {
 
     /// Invalidates all cached ranks, or only those of the route that depends on load.
     private mutating func dropRanks(all: Bool) {
-        membership += 1
+        changeCount += 1
         guard !all else { return }
         for index in caches.indices where caches[index]?.key.route != .leastLoaded {
-            if caches[index]?.membership == membership - 1 {
-                caches[index]?.membership = membership
+            if caches[index]?.changeCount == changeCount - 1 {
+                caches[index]?.changeCount = changeCount
             }
         }
     }
@@ -207,8 +207,8 @@ struct Ranking: Sendable {
     }
 
     private mutating func refreshIfStale(_ group: RankingGroup) {
-        guard var cache = caches[group], cache.membership != membership else { return }
-        cache.membership = membership
+        guard var cache = caches[group], cache.changeCount != changeCount else { return }
+        cache.changeCount = changeCount
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
         cache.usesDefaultOrder = false
         if cache.key.route == .spread, cache.key.terms.isWithoutSelector,

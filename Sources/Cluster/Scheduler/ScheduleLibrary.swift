@@ -25,6 +25,7 @@ struct ScheduleLibrary: Sendable {
     /// A schedule with its last result cached, for other jobs that ask about the same time.
     private struct Compiled {
         let schedule: Schedule
+        /// The time that was last searched from, which gave `next`.
         var from = Instant.endOfTime
         var next: Instant?
 

@@ -63,12 +63,12 @@ extension SchedulerMachine {
         guard let index = jobs.plan(of: slot), !plans.isPaused(index, at: now.wall),
             rank(slot, due: item.scheduledTime) != nil
         else { return waitUntilDue(slot, at: now) }
-        let shared = plans[index]
+        let jobPlan = plans[index]
         // The cursor of a ready job has just been read or moved.
         let cursor = jobs[slot].position
         let clock = planClock.time(at: now)
         var rules = VerdictRules(
-            misfires: shared.misfires,
+            misfires: jobPlan.misfires,
             lateAfter: settings.lateAfter,
             outages: outages.all(at: now.wall)
         )
@@ -76,8 +76,8 @@ extension SchedulerMachine {
             rules.outages.append(OutagePeriod(from: since, through: now.wall))
         }
         rules.overQuotaSince = quotaWaits.since(item.tenant)
-        let (capacity, share) = capacity(in: batch, for: shared.worker, of: slot, item.tenant)
-        let plan = VerdictPlan(
+        let (capacity, share) = capacity(in: batch, for: jobPlan.worker, of: slot, item.tenant)
+        let verdicts = VerdictPlan(
             from: cursor,
             at: clock,
             along: plans.timeline(of: index, for: jobs.seed(of: slot)),
@@ -90,23 +90,23 @@ extension SchedulerMachine {
                 runsBefore: catchUps[slot].flatMap { $0.cursor == cursor ? $0.runs : nil } ?? 0
             )
         )
-        batch.examined += plan.examined
-        guard plan.to > cursor else {
-            switch plan.end {
-            case .noSlot: waitForSlot(item, slot, for: shared.worker, within: share)
+        batch.examined += verdicts.examined
+        guard verdicts.to > cursor else {
+            switch verdicts.end {
+            case .noSlot: waitForSlot(item, slot, for: jobPlan.worker, within: share)
             case .paced: paced.insert(item)
             case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
             return
         }
-        add(plan, of: slot, shared, to: &batch.request, at: now)
+        add(verdicts, of: slot, jobPlan, to: &batch.request, at: now)
     }
 
     /// Adds the runs and skips of `plan` to `request`, and marks the job as being claimed.
     private mutating func add(
         _ plan: VerdictPlan,
         of slot: JobSlot,
-        _ shared: JobPlan,
+        _ jobPlan: JobPlan,
         to request: inout ClaimRequest,
         at now: Moment
     ) {
@@ -123,16 +123,16 @@ extension SchedulerMachine {
             job: jobs.uid(of: slot),
             revision: jobs.revision(of: slot),
             subject: .scheduledTimes(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
-            calendars: shared.calendars
+            calendars: jobPlan.calendars
         )
         if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
-        if case .all(let limit) = shared.misfires.policy, plan.catchUpRuns > 0 {
+        if case .all(let limit) = jobPlan.misfires.policy, plan.catchUpRuns > 0 {
             claim.catchUp = CatchUpLimit(limit, continuesThrough: isComplete ? nil : clock)
         }
         let key = jobs[record: slot].key
-        let used = isComplete ? nil : plan.catchUpRuns
-        let subject = ClaimRequest.Subject.job(slot, key, to: plan.to, caughtUp: used)
-        request.add(claim, of: shared.tenant, about: subject, for: shared.worker)
+        let caughtUp = isComplete ? nil : plan.catchUpRuns
+        let subject = ClaimRequest.Subject.job(slot, key, to: plan.to, caughtUp: caughtUp)
+        request.add(claim, of: jobPlan.tenant, about: subject, for: jobPlan.worker)
     }
 
     func worker(of slot: JobSlot) -> WorkerRequirement? {

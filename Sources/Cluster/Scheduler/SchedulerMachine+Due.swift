@@ -147,7 +147,7 @@ extension SchedulerMachine {
         fires.reserveCapacity(list.slots.count)
         for slot in list.slots {
             var at = start
-            if !list.isWhole, let due = nextDueTime(slot) {
+            if !list.isOnFullSecond, let due = nextDueTime(slot) {
                 // Clamp to the list's second, so that no job is lost or delayed further.
                 at = min(max(due, start), end)
             }
@@ -164,14 +164,15 @@ extension SchedulerMachine {
             return pass(slot, through: now.wall, at: now)
         }
         let settled = settledThrough(slot)
-        let left = rank - passedNodeCount(slot, due: due, before: rank)
-        guard left == 0 else {
+        let nodesAhead = rank - passedNodeCount(slot, due: due, before: rank)
+        guard nodesAhead == 0 else {
             if settled >= due { return pass(slot, through: settled, at: now) }
             enter(slot, .turn)
             turns.append(JobHandle(slot: slot, key: jobs[record: slot].key))
             let time =
                 mustCatchUpAll(slot, due: due, at: now)
-                ? now.wall + settings.catchUpTimeout : turn(of: slot, due: due, rank: left, at: now)
+                ? now.wall + settings.catchUpTimeout
+                : turn(of: slot, due: due, rank: nodesAhead, at: now)
             return fires.alarm(slot, at: time, &jobs)
         }
         jobs[record: slot].hasTurn = true
@@ -361,12 +362,11 @@ extension SchedulerMachine {
         }
         if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextBatchAt { add(next) }
-        if !ready.isEmpty || !slotWaits.isEmpty || !pendingClaims.requests.isEmpty
-            || readingCount > 0
-            || !pendingReads.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
-        {
-            wakes.append(now.wall + .seconds(1))
-        }
+        let hasClaimWork =
+            !ready.isEmpty || !slotWaits.isEmpty || !pendingClaims.requests.isEmpty
+            || !lanes.waiting.isEmpty
+        let hasReadWork = readingCount > 0 || !pendingReads.isEmpty || unreadSlot != nil
+        if hasClaimWork || hasReadWork { wakes.append(now.wall + .seconds(1)) }
         let hasUnknown = pendingClaims.requests.contains(where: \.isUnknown)
         if !ready.isEmpty || hasUnknown {
             if let until = pendingClaims.backoff.until, until > now.monotonic {

@@ -16,13 +16,13 @@ extension SchedulerMachine {
         _ links: JobLinks,
         creationTimes: [UID: Instant] = [:]
     ) -> ClaimContext {
-        var snapshot = ClaimContext()
-        if case .approval = spec.task { snapshot.isApproval = true }
-        snapshot.needsInputs =
+        var context = ClaimContext()
+        if case .approval = spec.task { context.isApproval = true }
+        context.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
-            || spec.isFollower || snapshot.isApproval || spec.hook != nil
+            || spec.isFollower || context.isApproval || spec.hook != nil
         if spec.flow.shards == .nodes, let plan = jobs.plan(of: item.job) {
-            snapshot.nodes = ranking.selected(for: plans.rankingGroup(of: plan))
+            context.nodes = ranking.selected(for: plans.rankingGroup(of: plan))
         }
         let scheduledTimes =
             switch item.subject {
@@ -30,28 +30,29 @@ extension SchedulerMachine {
             case .pendingStart(let id, _):
                 pendingStarts.entries[id].map { [$0.pendingStart.key.scheduledTime] } ?? []
             }
-        let own =
+        let ownPeriods =
             spec.flow.parameters.isEmpty && links.chainRoots.isEmpty ? [] : periods(of: item.job)
-        snapshot.parameters = spec.flow.parameters
-        for time in scheduledTimes where !own.isEmpty {
-            let delay = own.first { time <= $0.through }?.schedule?.delay(at: time) ?? .zero
-            let number = own.last?.schedule?.alternative(naming: time)
-            snapshot.scheduled[time] = number.flatMap {
+        context.parameters = spec.flow.parameters
+        for time in scheduledTimes where !ownPeriods.isEmpty {
+            let delay = ownPeriods.first { time <= $0.through }?.schedule?.delay(at: time) ?? .zero
+            // A job with several schedules can give each of them its own parameters.
+            let scheduleIndex = ownPeriods.last?.schedule?.alternative(naming: time)
+            context.scheduled[time] = scheduleIndex.flatMap {
                 spec.flow.scheduleParameters.dropFirst($0).first
             }
-            if delay > .zero { snapshot.jitter[time] = delay }
+            if delay > .zero { context.jitter[time] = delay }
         }
         for first in Set(links.chainRoots.values) {
             let timeline = Timeline(periods: periods(of: first), lastEraEnd: nil)
             for time in scheduledTimes {
-                let due = time - (snapshot.jitter[time] ?? .zero)
-                snapshot.lastDue[time, default: [:]][first] = timeline.newest(
+                let due = time - (context.jitter[time] ?? .zero)
+                context.lastDue[time, default: [:]][first] = timeline.newest(
                     dueBeforeJitterBy: due,
                     createdAt: creationTimes[first]
                 )
             }
         }
-        return snapshot
+        return context
     }
 
     /// The limit of `spec` for late starts, if `item` claims a repetition that is past it at `now`.

@@ -246,7 +246,8 @@ extension SchedulerMachine {
             let entry = loading.entries[row.outline]
         else { return markIndexFull(row.uid.uid) }
         let plan = JobPlan.Index(entry.plan)
-        if let fresh, !prepared.key.isIrregular, let startedAt, !(startedAt < row.createdAt),
+        // The fast path is for a job that is older than this process, and not in the table yet.
+        if let fresh, !prepared.key.isIrregular, let startedAt, row.createdAt <= startedAt,
             let origin = jobs.origin(plan, row.revision),
             case .vacancy(let vacancy) = jobs.find(prepared.key, prepared.hash)
         {

@@ -64,11 +64,11 @@ extension SchedulerMachine {
     /// Records the cursor, and goes on to claim any due run if this node's turn has come.
     private mutating func applyCursor(_ slot: JobSlot, _ cursor: Instant, at now: Moment) {
         fires.remove(slot, &jobs)
-        let known = jobs[slot].knowsCursor ? jobs[slot].position : .endOfTime
+        let hasCursorMoved = jobs[slot].knowsCursor && cursor > jobs[slot].position
         jobs[slot].setCursor(at: cursor)
         guard jobs[record: slot].hasTurn else { return waitUntilDue(slot, at: now) }
         settledShards.recordDecision(jobs[record: slot].shard, through: cursor)
-        if cursor > known, isCaughtUpElsewhere(slot, at: now) { return waitUntilDue(slot, at: now) }
+        if hasCursorMoved, isCaughtUpElsewhere(slot, at: now) { return waitUntilDue(slot, at: now) }
         proceed(slot, at: now)
     }
 

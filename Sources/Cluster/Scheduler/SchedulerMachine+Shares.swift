@@ -34,20 +34,21 @@ extension SchedulerMachine {
         besides planned: HeldSlots = HeldSlots()
     ) -> FairShare.Room {
         guard let plan = jobs.plan(of: slot), let need = worker(of: slot) else {
-            let own = held(\.ofNode, by: holder) + planned.ofNode[holder]
-            return fairShare.room(holding: own, free: free)
+            let taken = held(\.ofNode, by: holder) + planned.ofNode[holder]
+            return fairShare.room(holding: taken, free: free)
         }
-        let own = held(\.ofWorkers, by: holder) + planned.ofWorkers[holder]
+        // A run in a worker needs both a share of the node's limit and one of its workers' slots.
+        let taken = held(\.ofWorkers, by: holder) + planned.ofWorkers[holder]
         let reserved = pendingClaims.requests.reduce(
             planned.ofWorkers.total + reservedByTimers.ofWorkers.total
         ) { $0 + $1.slots.ofWorkers.total }
-        let ofNode = fairShare.room(holding: own, free: workerWaits.nodeCapacity - reserved)
+        let ofNode = fairShare.room(holding: taken, free: workerWaits.nodeCapacity - reserved)
         guard let workers = workerWaits.allSlots(serving: need) else { return ofNode }
         let isShared = workers.haveOtherHandlers || plans.sharesHandler(plan)
         // A poll tells of no slot that was freed since, and the job's runs may be in other workers.
-        let spare = max(workers.count - own.own, spareSlots(for: need) - planned.ofWorkers.total)
+        let spare = max(workers.count - taken.own, spareSlots(for: need) - planned.ofWorkers.total)
         let ofWorkers = FairShare.runs(amongTenants: false, amongJobs: isShared)
-            .room(holding: own, free: spare)
+            .room(holding: taken, free: spare)
         return ofWorkers.count < ofNode.count ? ofWorkers : ofNode
     }
 
@@ -72,11 +73,11 @@ extension SchedulerMachine {
                     let holder = Occupancy.Holder(jobs.uid(of: slot), of: item.tenant)
                     let room = room(of: slot, as: holder, free: pendingClaims.available)
                     // The tenant's queue must not wait behind one job that has its own share.
-                    let isMisplaced =
+                    let waitsOnlyForOwnShare =
                         shareWaits.queues[index].share.job == nil && room.count == 0
                         && !room.isTenantFull
-                    guard released < room.count || isMisplaced else { break }
-                    if !isMisplaced { released += 1 }
+                    guard released < room.count || waitsOnlyForOwnShare else { break }
+                    if !waitsOnlyForOwnShare { released += 1 }
                     hold(item, for: worker(of: slot))
                 }
                 _ = shareWaits.queues[index].items.popFirst()

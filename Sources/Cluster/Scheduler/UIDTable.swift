@@ -122,9 +122,10 @@ struct UIDTable: Sendable {
             let entry = segments[segment][index]
             guard entry != Self.vacant else { break }
             let home = Self.home(of: hashes(Self.slot(of: entry)), in: size)
-            let isBetween =
-                hole <= index ? home > hole && home <= index : home > hole || home <= index
-            if !isBetween {
+            // The range from `hole` to `index` may wrap around the end of the table.
+            let isHomePastHole =
+                hole <= index ? (home > hole && home <= index) : (home > hole || home <= index)
+            if !isHomePastHole {
                 segments[segment][hole] = entry
                 hole = index
             }

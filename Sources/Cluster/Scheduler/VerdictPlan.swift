@@ -94,8 +94,8 @@ struct VerdictPlan: Equatable, Sendable {
         catchUpRuns = limits.runsBefore
         defer {
             // Omit the count rather than derive it from a schedule that may not have applied.
-            for index in skips.indices
-            where skips[index].from < (timeline.uncertainThrough ?? .startOfTime) {
+            let uncertainThrough = timeline.uncertainThrough ?? .startOfTime
+            for index in skips.indices where skips[index].from < uncertainThrough {
                 skips[index].count = 0
             }
         }

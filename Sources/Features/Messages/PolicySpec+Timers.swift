@@ -9,7 +9,7 @@ extension PolicySpec {
         // These kinds are merged into one incident for all timers of a job.
         let merged: [Incident.Kind] = [.lost, .notStarted, .late, .noNode]
         let coversMerged = kinds.contains { $0 == .timers || $0 == Incident.Kind.timers.impliedBy }
-        let ignored = kinds.filter { !$0.needsAction || merged.contains($0) && !coversMerged }
+        let ignored = kinds.filter { !$0.needsAction || (merged.contains($0) && !coversMerged) }
         var settings = ignored.map { "when: \($0.rawValue)" }
         if coversMerged, failuresInARow > 1 { settings.append(Self.name(of: \.failuresInARow)) }
         // `Incident.lateThreshold` comes from the default policy, so no user chose it.

@@ -60,14 +60,14 @@ extension AlertMachine {
             let isEphemeral = known[name]?.isEphemeral == true
             let hasStopped =
                 isEphemeral ? known[name]?.state != .alive : known[name]?.state == .left
-            var seen: Set<String> = []
-            let current = failures.filter {
-                !hasStopped || $0.mattersAfterStop(isEphemeral: isEphemeral)
+            var checkNames: Set<String> = []
+            var reasons: [Reason] = []
+            for check in failures {
+                if hasStopped, !check.mattersAfterStop(isEphemeral: isEphemeral) { continue }
+                if check.mayBeGossiped, listed.contains(name) { continue }
+                let isFirstOfName = checkNames.insert(check.name).inserted
+                if isFirstOfName || check.isIndependent { reasons.append(check.reason) }
             }
-            let reasons = current.filter {
-                !($0.mayBeGossiped && listed.contains(name))
-                    && (seen.insert($0.name).inserted || $0.isIndependent)
-            }.map(\.reason)
             guard !reasons.isEmpty else { continue }
             // Each note nests the stored reason further, so their number is limited.
             let details = reasons.dropFirst().prefix(7).reduce(reasons[0]) { $0.adding(note: $1) }
@@ -76,7 +76,7 @@ extension AlertMachine {
                 raise(
                     Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
                     because: seesDetails ? details : Reasons.incidents.checkFails(),
-                    causes: seesDetails ? seen.sorted() : [],
+                    causes: seesDetails ? checkNames.sorted() : [],
                     at: now
                 )
             }

@@ -11,6 +11,7 @@ package import Vocabulary
 /// Builds ``RunFact`` values: run events with the job data needed to open or close incidents.
 package struct FactFinder: Sendable {
     private typealias StoredJob = (record: ObjectRecord, job: Job)
+    /// The jobs that were looked up; a stored `nil` means that the job is deleted or unreadable.
     private typealias KnownJobs = [UID: StoredJob?]
 
     /// The number of jobs per store query.
@@ -117,9 +118,9 @@ package struct FactFinder: Sendable {
         guard let (record, job) = try await job(run.key.job, &known) else {
             return RunEnd(run, consequence, job: nil)
         }
-        let differ = Set(job.spec.flow.scheduleParameters).count > 1
+        let schedulesDiffer = Set(job.spec.flow.scheduleParameters).count > 1
         let schedule = try await readingReplica {
-            differ ? try await schedules.schedule(of: record, job) : nil
+            schedulesDiffer ? try await schedules.schedule(of: record, job) : nil
         }
         let number = schedule?.alternative(naming: run.key.scheduledTime)
         var end = RunEnd(run, consequence, job: job.spec, schedule: number)
@@ -143,7 +144,7 @@ package struct FactFinder: Sendable {
         let found = record.flatMap { record in
             JobDocument.salvage(record.body).map { (record, $0.job) }
         }
-        known[uid] = .some(found)
+        known.updateValue(found, forKey: uid)
         return found
     }
 

@@ -195,11 +195,14 @@ struct HealthScan {
         if job.hasNode, !job.waits.isEmpty { lastHadNode[job.uid] = now }
         for (kind, wait) in [(Incident.Kind.late, job.lateWait), (.noNode, job.waits.first)] {
             let topic = job.topic(kind)
-            if wait != nil || alerts[topic] == nil || alerts[topic]?.healthySince != nil {
+            let isUnresolved = alerts[topic] != nil && alerts[topic]?.healthySince == nil
+            if wait != nil || !isUnresolved {
                 lapsed.remove(topic)
-            } else if job.isPaused || !lapsed.insert(topic).inserted {
+            } else if job.isPaused || lapsed.contains(topic) {
                 // The start is no longer waiting, but never began.
                 alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
+            } else {
+                lapsed.insert(topic)
             }
         }
         applyWaits(of: job, spec, causedBy: job.hasNode ? nil : cause, into: &alerts, at: now)

@@ -109,17 +109,17 @@ struct LeaderElection {
         let since = seen.flatMap { $0.record == leadership.record ? $0.since : nil } ?? now
         seen = (leadership.record, since)
         mayBeNotifier = record.node == me.text
-        if let seen = nodes.first(where: { $0.name.text == record.node }) {
-            holder = seen.canReportOutages ? seen : nil
+        if let leader = nodes.first(where: { $0.name.text == record.node }) {
+            holder = leader.canReportOutages ? leader : nil
         }
         isVacant = mayBeNotifier || !leadership.liveNodes.contains(record.node)
         guard leadership.liveNodes.contains(me.text) else { return false }
         guard !mayBeNotifier else { return true }
         let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
-        let isLast = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
-        handOverFailed = isLast && record.node.isEmpty
+        let wasLastToLeave = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
+        handOverFailed = wasLastToLeave && record.node.isEmpty
         var wait = hasLeft ? Self.takeoverDelay : .zero
-        if unfitness > 0 || isLast { wait = Self.takeoverDelay * 2 }
+        if unfitness > 0 || wasLastToLeave { wait = Self.takeoverDelay * 2 }
         if !isVacant { wait = NotifierRecord.stallTimeout }
         return isStandby && since.duration(to: now) >= wait
     }
@@ -134,9 +134,9 @@ struct LeaderElection {
         guard !hasLeft(record, within: pause, at: now) else { return false }
         return topRanked.contains { node in
             guard node.name != me else { return false }
-            return node.unfitness < unfitness
-                || node.unfitness == 0
-                    && failing.contains { !record.hasHostFailure(node.name, at: $0, at: now) }
+            if node.unfitness < unfitness { return true }
+            return node.unfitness == 0
+                && failing.contains { !record.hasHostFailure(node.name, at: $0, at: now) }
         }
     }
 

@@ -242,7 +242,8 @@ package struct NotifierMachine {
         isAwaitingStore = false
         guard let progress = leaderTerm?.committer.handle(result, at: now.wall) else { return }
         if case .stuck(let error) = progress {
-            if !exchange(&isCommitFailing, with: true) { actions.append(.log(.notRecorded(error))) }
+            if !isCommitFailing { actions.append(.log(.notRecorded(error))) }
+            isCommitFailing = true
             health.record(error: "\(error)")
             if case .full = error { health.recordRefusal("\(error)") }
             pausedUntil = now.monotonic + Self.retryPause
@@ -288,7 +289,8 @@ package struct NotifierMachine {
         // Until the first round loads the rules, every channel would appear deleted.
         if leaderTerm?.hasInput == false { return readRound(at: now) }
         if isRoundDue(at: now), !hasReadRound { return readRound(at: now) }
-        let isHeartbeatDue = exchange(&hasReadRound, with: false) && now.monotonic >= nextHeartbeat
+        let isHeartbeatDue = hasReadRound && now.monotonic >= nextHeartbeat
+        hasReadRound = false
         if step(at: now) || isHeartbeatDue {
             commit(at: now)
         } else if isRoundDue(at: now) {

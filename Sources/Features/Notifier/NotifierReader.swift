@@ -53,11 +53,9 @@ actor NotifierReader {
             events = try await host.store.events(after: position, limit: RoundInput.batchLimit)
         }
         // The data just read may depend on an edit that gossip has not delivered yet.
-        if !post.isEmpty
-            || events?.contains(where: { $0.events.contains(where: \.mayOpenIncident) }) != false
-        {
-            _ = await host.tailer.catchUp()
-        }
+        let mayOpenIncident =
+            events?.contains { $0.events.contains(where: \.mayOpenIncident) } ?? true
+        if !post.isEmpty || mayOpenIncident { _ = await host.tailer.catchUp() }
         var input = RoundInput(rules: try await rules.current())
         input.inbox = post
         if let events {

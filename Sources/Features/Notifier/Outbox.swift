@@ -277,7 +277,8 @@ extension Message {
     fileprivate func indicatesChannelFailure(after attempt: Attempt) -> Bool {
         guard !attempt.isHeldUp else { return tries >= Self.toleratedTries.heldUp }
         guard alert != nil else { return !wasRefused && tries >= Self.toleratedTries.other }
-        return wasRefused && !attempt.isHostFailure || tries >= Self.toleratedTries.alert
+        let isRefusedByProvider = wasRefused && !attempt.isHostFailure
+        return isRefusedByProvider || tries >= Self.toleratedTries.alert
     }
 }
 

@@ -56,14 +56,14 @@ package struct TimerIncident: Equatable, Sendable {
         let expired = job.spec.timers == nil ? nil : timers.counts[.expired]
         // Timers that were due during a pause count as late only from its end.
         let lastPause = job.eras.last(where: \.isPaused)?.until
-        func overdue(_ due: Instant) -> Instant? {
+        func lateSince(_ due: Instant) -> Instant? {
             let since = max(due, job.pauseEnd(by: now) ?? .epoch, lastPause ?? .epoch)
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
         let late = timers.oldest[.waiting].flatMap {
-            overdue(rateLimitedUntil) == nil ? nil : overdue($0)
+            lateSince(rateLimitedUntil) == nil ? nil : lateSince($0)
         }
-        let failing = retried?.firstDueTime.flatMap(overdue)
+        let failing = retried?.firstDueTime.flatMap(lateSince)
         // The job was paused automatically, because its app no longer declares it.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
         let stranded = timers.oldest[.waiting].flatMap {
@@ -120,17 +120,17 @@ extension TimerIncident {
         var incidents: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
             let wait = waits[uid]?.diagnosis(of: timers)
-            guard let key = timers.name,
-                wait != nil || retried[uid] != nil || full[uid] != nil
-                    || timers.counts[.failed] != nil
-                    || timers.counts[.expired] != nil,
+            let hasFailedOrExpired = timers.counts[.failed] != nil || timers.counts[.expired] != nil
+            let mayHaveProblem =
+                hasFailedOrExpired || wait != nil || retried[uid] != nil || full[uid] != nil
+            guard let key = timers.name, mayHaveProblem,
                 let record = try await host.replica.record(key),
                 let job = JobDocument.salvage(record.body)?.job
             else { continue }
-            var paced = Instant.epoch
+            var rateLimitedUntil = Instant.epoch
             // The rate limit does not justify the wait if no node may run the job.
             if wait?.lacksNode == false, case .poolRate(_, _, let end)? = waits[uid]?.store.pacing {
-                paced = end
+                rateLimitedUntil = end
             }
             let failed =
                 explained.contains(uid)
@@ -143,7 +143,7 @@ extension TimerIncident {
                 failure: failed?.attempts.last,
                 refusal: failed?.refusal?.reason,
                 wait: wait?.reason,
-                rateLimitedUntil: paced,
+                rateLimitedUntil: rateLimitedUntil,
                 lateness: lateness,
                 at: summary.clock
             )

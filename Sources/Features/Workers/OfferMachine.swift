@@ -304,10 +304,10 @@ package struct OfferMachine: Sendable {
         }
         let busy = workers.filter { $1.poll == nil && $1.capacity != nil && !$1.isLeaving }
         for (id, worker) in busy.filter({ !isDrained($0.key) }) {
-            var none = WorkerSlots(app: id.app, build: id.build, handlers: worker.handlers, free: 0)
-            none.capacity = worker.capacity
-            none.isPolling = false
-            all.append(none)
+            var full = WorkerSlots(app: id.app, build: id.build, handlers: worker.handlers, free: 0)
+            full.capacity = worker.capacity
+            full.isPolling = false
+            all.append(full)
         }
         return all
     }
@@ -342,7 +342,7 @@ package struct OfferMachine: Sendable {
         let listed = workers.filter { id, worker in
             guard id.app.tenant == tenant else { return false }
             if let app { return id.app.name == app }
-            return !worker.runs.isEmpty || !worker.isLeaving && isServed(id)
+            return !worker.runs.isEmpty || (!worker.isLeaving && isServed(id))
         }
         return listed.map { id, worker in
             let silence = worker.seen.duration(to: now)

@@ -123,7 +123,7 @@ package struct WorkerLease: Sendable {
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
         // A failure may be the effect of the cancellation. An inherited run is never given back.
         let isFailureInDoubt = item.state == .failed && hasSentCancellation && !item.isBeforeCancel
-        let isCancelled = isFailureInDoubt || item.isCancelledByStop && isInherited
+        let isCancelled = isFailureInDoubt || (item.isCancelledByStop && isInherited)
         guard isCancelled else { return Self.end(of: item, from: worker) }
         return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
     }

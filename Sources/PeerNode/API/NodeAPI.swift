@@ -144,9 +144,10 @@ struct NodeAPI: Sendable {
         if wait > 0 {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
-        let packed = try call.number("packed", default: -1, in: 0...LogPage.copyingBytes)
-        let page = try await logs.read(run, from: offset, limit: packed < 0 ? limit : packed)
-        guard packed >= 0 else { return .json(page.value) }
+        let packedLimit = try call.number("packed", default: -1, in: 0...LogPage.copyingBytes)
+        let isPacked = packedLimit >= 0
+        let page = try await logs.read(run, from: offset, limit: isPacked ? packedLimit : limit)
+        guard isPacked else { return .json(page.value) }
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", LogPage.packedType)],

@@ -61,9 +61,9 @@ struct HolderSurvey {
         let shortfall = max(0, wanted - (answers.count - lacking.count))
         guard !awaitsCandidate else { return Decision(shortfall: shortfall, targets: []) }
         let able = lacking.filter { _, holdings in
+            let wouldPrune = holdings.cutoff.map { $0.tenant == tenant && time <= $0.time } ?? false
             // A shorter copy that was closed for its age cannot be continued.
-            holdings.lengths[run]?.isComplete != true
-                && holdings.cutoff.map { $0.tenant != tenant || $0.time < time } != false
+            return holdings.lengths[run]?.isComplete != true && !wouldPrune
         }
         return Decision(shortfall: shortfall, targets: able.prefix(shortfall).map(\.node))
     }

@@ -19,7 +19,8 @@ struct CompletionBatch {
         reports.append(report)
         guard !isDue else { return nil }
         isDue = waiting < slots || reports.count >= slots / 3
-        return isDue ? .zero : reports.count == 1 ? Self.maxDelay : nil
+        if isDue { return .zero }
+        return reports.count == 1 ? Self.maxDelay : nil
     }
 
     /// Removes and returns the batch `round`; `nil` if it has already been taken.

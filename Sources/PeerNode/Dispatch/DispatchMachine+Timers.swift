@@ -115,6 +115,7 @@ extension DispatchMachine {
             return schedule(.slots(free: freeSlots), at: now)
         case .audited(let job, var running):
             let living = running.liveSessions
+            // The runs of an ended session are left alone until their outage grace has passed.
             running.runs.removeAll { _, run in
                 !living.contains(run.session)
                     && timers.endedSessions.age(of: run.session, at: now.monotonic)
@@ -172,9 +173,9 @@ extension DispatchMachine {
         var (free, forTimers) = (scheduler.spareSlots, app == nil ? freeTimerSlots : 0)
         var actions: [Action] = []
         // A job leaves its group when it is claimed, so only those that are passed over stay.
-        var passed = 0
+        var passedOver = 0
         while app != nil || min(free, forTimers) > 0,
-            let job = timers.queues.dueJobs.job(at: passed, in: app)
+            let job = timers.queues.dueJobs.job(at: passedOver, in: app)
         {
             let need = scheduler.workerRequirement(of: job)
             // If an edit has moved the job to another group, the next summary puts it there.
@@ -190,19 +191,18 @@ extension DispatchMachine {
             let deadline = capacity > 0 ? batchDeadline(of: job, free: capacity, at: now) : nil
             guard capacity > 0, deadline == nil else {
                 if let deadline { wake = min(deadline, wake ?? deadline) }
-                passed += 1
+                passedOver += 1
                 continue
             }
             guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
             }
-            let rivals = timers.queues.dueJobs.count(in: app) - passed
-            let share = rivals > spare ? timers.queues.burst(of: job) : spare / rivals
-            let opensRound = rivals > spare && app == nil && actions.isEmpty
-            if share > spare || opensRound && isRoundEarly(free: spare),
-                let deadline = timers.queues.burstDeadline(at: now)
-            {
+            let competingJobs = timers.queues.dueJobs.count(in: app) - passedOver
+            let share = competingJobs > spare ? timers.queues.burst(of: job) : spare / competingJobs
+            let opensRound = competingJobs > spare && app == nil && actions.isEmpty
+            let prefersToWait = share > spare || (opensRound && isRoundEarly(free: spare))
+            if prefersToWait, let deadline = timers.queues.burstDeadline(at: now) {
                 wake = min(deadline, wake ?? deadline)
                 break
             }
@@ -274,9 +274,10 @@ extension DispatchMachine {
                     assignment
                 )
             }
+            // The node that has a job's first bucket audits it even without runs of its own.
+            let hasFirstBucket = assignment?.buckets.contains(TimerBuckets(bucket: 0)) == true
             guard let oldest = found.oldest[.running], oldest <= through,
-                auditsAll || own.contains(job)
-                    || assignment?.buckets.contains(TimerBuckets(bucket: 0)) == true
+                auditsAll || own.contains(job) || hasFirstBucket
             else { continue }
             actions.append(.timers(.audit(job, through: through)))
         }

@@ -355,7 +355,7 @@ package struct DispatchMachine: Sendable {
         let late = Set(
             request.items.filter { $0.catchUp != nil || exceededLimit(for: $0) != nil }.map(\.job)
         )
-        let rest = request.items.compactMap { item -> ClaimItem? in
+        let claimable = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
             item.exclude(job.decidedAhead)
@@ -378,12 +378,12 @@ package struct DispatchMachine: Sendable {
             }
             return item
         }
-        let plain = rest.filter { $0.snapshot == nil }
+        let plain = claimable.filter { $0.snapshot == nil }
         requests[id]?.items = plain
         if plain.isEmpty { requests[id] = nil }
         var actions = plain.isEmpty ? [] : [Action.claim(id, plain, request.session)]
-        if plain.count < rest.count {
-            let byTenant = Dictionary(grouping: rest, by: \.lane.tenant)
+        if plain.count < claimable.count {
+            let byTenant = Dictionary(grouping: claimable, by: \.lane.tenant)
             for tenant in byTenant.keys.compactMap(\.self).sorted() {
                 let subrequest = Request(
                     items: byTenant[tenant] ?? [],
@@ -408,6 +408,7 @@ package struct DispatchMachine: Sendable {
         from id: RequestID
     ) -> [Action] {
         let queue = lanes[subrequest.lane] ?? []
+        // The first claim is in flight, so only the last of the others may take more items.
         let waiting = queue.dropFirst().last.flatMap {
             (requests[$0]?.items.count ?? .max) < Self.laneBatch ? $0 : nil
         }

@@ -383,6 +383,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         claimCounts.items += items.count
         let outcomes = try await store.claimWithInputs(session, id: id, items: items)
         for case .taken in outcomes { claimCounts.lost += 1 }
+        // A claim that is won without runs may have created pending starts instead.
         if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
             notify(.triggered)
         }

@@ -69,15 +69,15 @@ struct JobListFollower: Sendable {
                 switch record.key.kind {
                 // An unreadable edit removes the job, so that its previous version is no longer
                 // scheduled.
-                case .job: jobs[record.uid] = .some(parse(record, "job", JobEntry.init))
+                case .job: jobs.updateValue(parse(record, "job", JobEntry.init), forKey: record.uid)
                 case .node: await setDrain(record)
-                case .calendar: calendars[record.key] = .some(calendar(in: record))
+                case .calendar: calendars.updateValue(calendar(in: record), forKey: record.key)
                 case .channel, .template, .policy, .pool, .secret, .token, .member, .keyring: break
                 }
             case .delete(let record):
-                if record.key.kind == .job { jobs[record.uid] = .some(nil) }
+                if record.key.kind == .job { jobs.updateValue(nil, forKey: record.uid) }
                 if record.key.kind == .node { await setDrain(record) }
-                if record.key.kind == .calendar { calendars[record.key] = .some(nil) }
+                if record.key.kind == .calendar { calendars.updateValue(nil, forKey: record.key) }
             case .bookmark, .lagging: break
             }
         }

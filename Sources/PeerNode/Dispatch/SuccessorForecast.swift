@@ -57,13 +57,14 @@ struct SuccessorForecast: Sendable {
 
         init(of cause: Cause, _ spec: JobSpec, in chain: Chain?, hasFollowers: Bool) {
             let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
+            let mayOverlap = spec.overlap == .allow(limit: nil) && !isSerial
             if case .approval = spec.task {
                 self = .idle
             } else if spec.nodeLoss.limit > 0 || spec.flow.pool != nil || spec.pod != nil {
                 self = .takeoverRuns
             } else if cause.timer != nil, spec.timers?.groupLimit != nil {
                 self = .takeoverRuns
-            } else if cause.timer != nil || spec.overlap == .allow(limit: nil) && !isSerial {
+            } else if cause.timer != nil || mayOverlap {
                 self = .nothing
             } else if spec.hook != nil, hasFollowers {
                 // A delivery may start the job at any time.
@@ -166,7 +167,8 @@ struct SuccessorForecast: Sendable {
             var hasChanged = false
             for (_, attempt) in running.runs {
                 let isReplaced = running.replaced.contains(attempt.run)
-                guard entries[attempt.run]?.isFollowedAfterLoss == !isReplaced else { continue }
+                guard let entry = entries[attempt.run], entry.isFollowedAfterLoss != isReplaced
+                else { continue }
                 entries[attempt.run]?.isFollowedAfterLoss = isReplaced
                 hasChanged = true
             }

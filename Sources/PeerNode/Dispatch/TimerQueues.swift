@@ -53,8 +53,8 @@ struct TimerQueues: Sendable {
 
         /// Whether the queue is held back by the quota or the pool of `freed`.
         func isWaiting(for freed: CapacityScope) -> Bool {
-            hold?.obstacle == .quota && scope?.tenant == freed.tenant
-                || hold?.obstacle == .pool && scope == freed
+            (hold?.obstacle == .quota && scope?.tenant == freed.tenant)
+                || (hold?.obstacle == .pool && scope == freed)
         }
 
         mutating func claimAtOnce() { (hold, next) = (nil, .epoch) }

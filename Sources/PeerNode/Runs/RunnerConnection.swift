@@ -54,8 +54,9 @@ package actor RunnerConnection: EventLoopActor {
     private struct Briefing {
         /// The session's lock file, which the runner is asked to hold.
         var holdPath: String?
-        /// The latest trust update; the outer `nil` means that there has been none.
-        var trust: SessionTrust??
+        /// The latest trust update, in which `nil` ends every run; sent only if `hasTrustUpdate`.
+        var trust: SessionTrust?
+        var hasTrustUpdate = false
         /// The kills that arrived while no runner was ready.
         var kills: [RunID: KillOrder] = [:]
     }
@@ -169,7 +170,8 @@ package actor RunnerConnection: EventLoopActor {
 
     /// Sets which session's runs may continue, and until when; `nil` ends every run.
     package func rely(on trust: SessionTrust?) {
-        briefing.trust = .some(trust)
+        briefing.trust = trust
+        briefing.hasTrustUpdate = true
         send(.trust(trust))
     }
 
@@ -539,7 +541,7 @@ package actor RunnerConnection: EventLoopActor {
         let orders = inherited.values.sorted { $0.grant.run < $1.grant.run }
         if !orders.isEmpty { notify(.known(orders)) }
         if let path = briefing.holdPath { send(.hold(path: path)) }
-        if let trust = briefing.trust { send(.trust(trust)) }
+        if briefing.hasTrustUpdate { send(.trust(briefing.trust)) }
         for (run, order) in ordered.sorted(by: { $0.key < $1.key }) where known[run] == nil {
             enqueue(order)
         }
@@ -559,7 +561,7 @@ package actor RunnerConnection: EventLoopActor {
     /// Delays the stop until workers' leases expire, as their handlers may run until then.
     private func stopOnceLeasesHaveEnded() {
         let graces = ordered.values.filter { $0.spec.task.app != nil }.map(\.spec.flow.outageGrace)
-        guard case let trust?? = briefing.trust, let grace = graces.max() else { return stopped() }
+        guard let trust = briefing.trust, let grace = graces.max() else { return stopped() }
         let end = max(trust.until, SystemClock.monotonic + min(grace, WorkerLease.maxLength))
         schedule(at: end + WorkerLease.cancelMargin) { $0.stopped() }
     }

@@ -20,12 +20,12 @@ extension RunOrder {
         // A runner has no use for the hook, but must be able to read it.
         if spec.hasNewerHookFields { order.spec.hook = spec.hook?.withoutNewerFields }
         let job = order.spec
-        let isTooNew =
-            version < 2 && (job.needsFlows || job.task.app != nil)
-            || version < 3 && job.needsVersion3
-            || job.hasNewerNames || job.hasSignatureOrFinalStatuses || job.hasNewerContainerFields
+        if version < 2, job.needsFlows || job.task.app != nil { return nil }
+        if version < 3, job.needsVersion3 { return nil }
+        let needsVersion4 =
+            job.hasNewerNames || job.hasSignatureOrFinalStatuses || job.hasNewerContainerFields
             || job.hasMultilineParameters || job.pod?.keepFailed != nil
-        return isTooNew ? nil : order
+        return needsVersion4 ? nil : order
     }
 }
 

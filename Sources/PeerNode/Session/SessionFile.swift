@@ -50,11 +50,12 @@ struct SessionFile {
         guard value["store"]?.string == store else { return nil }
         let isOfThisBoot = value["boot"]?.string == BootIdentity.current
         let holder = ProcessTable.entry(of: Int32(truncatingIfNeeded: processID))
-        let isGone = holder.map { $0.isZombie || $0.startTime != UInt64(clamping: startTime) }
+        let isGone =
+            holder.map { $0.isZombie || $0.startTime != UInt64(clamping: startTime) } ?? true
         // After a reboot the process is gone too, but not if this is a copy on another machine.
         let machine = BootIdentity.hardware
         let isRebooted = !machine.isEmpty && value["machine"]?.string == machine
-        guard isOfThisBoot ? isGone ?? true : isRebooted else { return nil }
+        guard isOfThisBoot ? isGone : isRebooted else { return nil }
         let earlier = (value["earlier"]?.array ?? []).compactMap(\.integer)
         return FormerSessions(
             ids: (earlier + [session]).map { SessionID($0) },

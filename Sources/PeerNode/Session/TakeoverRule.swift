@@ -30,7 +30,9 @@ struct TakeoverRule: Equatable, Sendable {
     ) -> Duration {
         let age = ended.age(of: dead, at: now)
         guard let list else { return age }
-        guard !ownSessions.isDisjoint(with: list.sessions.union([dead])) else {
+        let isOnList = !ownSessions.isDisjoint(with: list.sessions.union([dead]))
+        guard isOnList else {
+            // An extension needed no promise from this node, so wait out the longest possible one.
             // The margin covers clocks that run at different rates.
             return age - max(list.term, OutageExtension.limit) * 1.2
         }

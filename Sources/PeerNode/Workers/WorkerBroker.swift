@@ -162,7 +162,8 @@ actor WorkerBroker: EventLoopActor {
 
     /// Schedules a step for the next loop iteration, so that one claim's runs share one response.
     private func stepSoon() {
-        guard !exchange(&isStepPlanned, with: true) else { return }
+        guard !isStepPlanned else { return }
+        isStepPlanned = true
         loop.call { self.assumeIsolated { $0.step() } }
     }
 
@@ -194,8 +195,8 @@ actor WorkerBroker: EventLoopActor {
         guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
         tickLater(count)
         // Reread the drains, in case a master could not notify this node of one.
-        guard count.isMultiple(of: Self.ticksPerDrainRead), !exchange(&isReadingDrains, with: true)
-        else { return }
+        guard count.isMultiple(of: Self.ticksPerDrainRead), !isReadingDrains else { return }
+        isReadingDrains = true
         Task {
             for tenant in machine.drained.keys {
                 await bestEffort { try await readDrains(of: tenant) }

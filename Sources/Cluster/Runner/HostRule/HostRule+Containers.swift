@@ -48,9 +48,9 @@ extension HostRule {
 
     /// The default users of containers, over all tenants; `own` is the node's default task user.
     package func containerUsers(own: String) -> [String] {
-        let rules = (served.names ?? Set(tenants.keys).union([""])).map {
-            tenants[$0] ?? TenantRule()
-        }
+        // The empty name stands for all tenants that have no lines of their own.
+        let names = served.names ?? Set(tenants.keys).union([""])
+        let rules = names.map { tenants[$0] ?? TenantRule() }
         let allowed = rules.filter { !images.isEmpty || !$0.images.isEmpty }
         return Set(allowed.map { $0.users.first ?? own }).sorted()
     }

@@ -32,8 +32,8 @@ extension HostRule {
         let folders = host.secretFolders.nonEmpty ?? [SecretResolver.standardFolder]
         let byUser = holders(of: \.users, otherwise: users ?? [taskUser], among: active)
         let byFolder = holders(of: \.secretFolders, otherwise: folders, among: active)
-        let givesAny = tenants.values.contains { $0 != TenantRule(sites: $0.sites) }
-        var gaps = (givesAny && served == .all ? [.noServeLine] : []) + unserved
+        let grantsMoreThanSites = tenants.values.contains { $0 != TenantRule(sites: $0.sites) }
+        var gaps = (grantsMoreThanSites && served == .all ? [.noServeLine] : []) + unserved
         gaps += byUser.filter { $1.count > 1 }.map(Gap.sharedUser)
         gaps += byFolder.filter { $1.count > 1 }.map(Gap.sharedFolder)
         return gaps + byUser.map(\.key).filter(readsKey).map(Gap.readableKey)

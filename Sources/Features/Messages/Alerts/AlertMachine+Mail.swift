@@ -15,6 +15,7 @@ extension AlertMachine {
             incident[.run] = mail.run
             let reason = Reasons.overdue.mailNotSent(recipient, mail.response.truncated(to: 300))
             raise(incident, because: reason, causes: [], at: now)
+            // Only the keys of `failures` matter for this kind of incident.
             change(topic) { $0.failures[recipient] = 0 }
         case .sent where self[topic]?.failures[recipient] != nil:
             change(topic) { $0.failures[recipient] = nil }

@@ -90,15 +90,16 @@ extension AlertMachine {
                 causeAwaited[incident.id] = now
             }
             // A node that is only restarting causes no alert, so it must not inhibit this one.
-            let mayNotAlert = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
+            let causeMayBeRestart =
+                incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
             for (policy, _) in levels(for: incident, at: now, offset)
-            where !mayNotAlert && isInhibited(incident, to: policy, at: now) {
+            where !causeMayBeRestart && isInhibited(incident, to: policy, at: now) {
                 inhibitedAt[incident.id, default: [:]][policy.name] = now
             }
             let owed = due(incident, at: now, offset)
-            let isSilent = owed.isEmpty || silences.contains { $0.covers(incident, at: now) }
-            if incident.hasPendingMessages || !isSilent {
-                pending.append((incident, isSilent ? [] : owed))
+            let beginsRound = !owed.isEmpty && !silences.contains { $0.covers(incident, at: now) }
+            if incident.hasPendingMessages || beginsRound {
+                pending.append((incident, beginsRound ? owed : []))
             }
         }
         pending.sort { $0.incident.order < $1.incident.order }

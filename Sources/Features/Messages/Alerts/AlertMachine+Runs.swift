@@ -52,7 +52,7 @@ package struct RunEnd: Sendable {
 
     /// Whether all work for the run's scheduled time has finished, with the outcome killed.
     var isKill: Bool {
-        consequence == .finished(.killed) || consequence == .unrecorded && run.state == .killed
+        consequence == .finished(.killed) || (consequence == .unrecorded && run.state == .killed)
     }
 
     /// Guesses whether a retry follows, since members of release 0.2.0 do not report that.
@@ -145,11 +145,13 @@ extension AlertMachine {
         let run = end.run
         forgetFormerJob(of: run.name, now: run.key.job, at: end.time)
         endWait(of: run)
+        // A run that began after the last skip for overlap has succeeded, so the job has recovered.
         if let overlap = self[run.topic(.notStarted)]?[.overlap].flatMap(Instant.init(rfc3339:)),
             overlap < run.claimedAt, run.state.isSuccessful
         {
             recover(run.topic(.notStarted), at: end.time)
         }
+        // The only run that was taken for lost has turned out to have another outcome.
         if run.state != .lost, !run.state.isSuccessful, let loss = self[run.topic(.lost)],
             run.ending.replacesLoss, loss[.run] == run.id.text, loss.count == 1
         {
@@ -261,10 +263,10 @@ extension AlertMachine {
             incident.cause = Incident.Topic(.nodeDown, run.node.text, in: topic.tenant)
         }
         guard let known = self[topic] else { return raise(incident, at: end.time) }
-        guard incidents[incident.id] == nil, known[.run] != run.id.text,
-            (known.failures[end.scheduleKey] ?? .min) < fence,
-            (known.healthySince ?? .epoch) <= end.time
-        else { return }
+        let isCounted = incidents[incident.id] != nil || known[.run] == run.id.text
+        let isNewestFailure = (known.failures[end.scheduleKey] ?? .min) < fence
+        let isBeforeRecovery = end.time < (known.healthySince ?? .epoch)
+        guard !isCounted, isNewestFailure, !isBeforeRecovery else { return }
         // Count one failure per scheduled time, however many shards fail.
         let isSameTime = run.cause.isShard && known[.instant] == incident[.instant]
         addOccurrence(incident, counting: !isSameTime)

@@ -112,7 +112,7 @@ package struct AlertRenderer {
 
     private func standardTemplate(for incident: Incident, isNotice: Bool) -> MessageTemplate {
         // These two alerts bypass the store, so an acknowledgement could not be recorded.
-        let isKept =
+        let canBeAcknowledged =
             !isNotice && incident.topic.kind != .storeTrouble
             && incident.topic.subject != Incident.nodesSubject
         let settleTime = incident.settleTime.map(DurationText.format)
@@ -133,11 +133,12 @@ package struct AlertRenderer {
             TemplateParts(
                 title: "{{state}} {{subject}}: {{reason}}",
                 text: unstable
-                    ?? (isKept && incident.topic.kind.inhibitsJobAlerts ? inhibitionNote : nil),
+                    ?? (canBeAcknowledged && incident.topic.kind.inhibitsJobAlerts
+                        ? inhibitionNote : nil),
                 fields: [
                     localized("Node", "节点"): "{{node}}", localized("Owner", "负责人"): "{{owner}}",
                     localized("Run", "运行"): "{{run}}", localized("Since", "开始于"): "{{since}}",
-                    ackLabel: isKept
+                    ackLabel: canBeAcknowledged
                         ? Self.acknowledgement(of: "{{incident}}", in: incident.topic.tenant) : "",
                 ]
             )
@@ -260,9 +261,11 @@ package struct AlertRenderer {
         let title = Dictionary(grouping: alerts, by: state(of:)).sorted { $0.key < $1.key }
             .map { "\($1.count) \($0)" }.joined(separator: ", ")
         let isShort = messages.count <= Self.detailLimit
-        let text =
+        let listsHeadlines =
             isShort
-                && messages.allSatisfy { $0.document.headline.contains($0.alert?.subject ?? "") }
+            && messages.allSatisfy { $0.document.headline.contains($0.alert?.subject ?? "") }
+        let text =
+            listsHeadlines
             ? messages.map(\.document.headline)
             : lines.map { "\($0): \($1.joined(separator: ", "))" }
         var digest = MessageDocument(title: title, text: text.joined(separator: "\n"))

@@ -41,14 +41,15 @@ extension Incident {
     ) {
         rounds += 1
         var capacity = Self.audienceBytes - audienceSize
-        func fits(_ size: Int) -> Bool {
+        // Once one size has not fitted, the capacity stays negative and no later one fits.
+        func reserve(_ size: Int) -> Bool {
             capacity -= size
             return capacity >= 0
         }
         let known = Set(listeners.map(\.address))
         var chosen: Set<MessageAddress> = []
         for (policy, levels) in due {
-            guard progress[policy.name] != nil || fits(Self.size(of: policy.name)) else {
+            guard progress[policy.name] != nil || reserve(Self.size(of: policy.name)) else {
                 isAudienceFull = true
                 continue
             }
@@ -56,7 +57,7 @@ extension Incident {
             for address in policy.levels[levels].flatMap(addresses)
             where chosen.insert(address).inserted {
                 let listener = Listener(address: address, policy: policy.name, since: now)
-                if known.contains(address) || fits(listener.size) {
+                if known.contains(address) || reserve(listener.size) {
                     pendingListeners.append(listener)
                 } else {
                     isAudienceFull = true

@@ -58,7 +58,7 @@ package struct Policy: Sendable {
             let isReminder = progress.levels >= levels.count
             guard incident.closed == nil, incident.healthySince == nil, !incident.isPaused,
                 let wait = isReminder ? spec.reminder : levels[progress.levels].wait,
-                now >= progress.notifiedAt + wait || progress.isExpedited && !isReminder
+                now >= progress.notifiedAt + wait || (progress.isExpedited && !isReminder)
             else { return nil }
             due = isReminder ? levels.indices : progress.levels..<progress.levels + 1
         } else {

@@ -261,8 +261,8 @@ extension PolicySpec {
         return selector
     }
 
-    /// The edits of a job's `alerts` that would give it the calm which `other` takes from this
-    /// policy, by alerting the same people sooner; empty if it does not.
+    /// The edits of a job's `alerts` that would enforce this policy's threshold and quiet hours,
+    /// where `other` defeats them by alerting the same people sooner; empty if it does not.
     package func calmUndone(by other: Self) -> [String] {
         let shared = Set(kinds).intersection(other.kinds)
         guard channel == other.channel, recipients == other.recipients else { return [] }

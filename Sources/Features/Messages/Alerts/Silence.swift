@@ -38,7 +38,8 @@ package struct Silence: Equatable, Sendable {
             return false
         }
         if subject != nil, selects(incident) { return true }
-        if let since, since < (incident.lastCauseAt ?? since) { return false }
+        // An acknowledgement does not cover a cause that was added after it.
+        if let since, let lastCauseAt = incident.lastCauseAt, since < lastCauseAt { return false }
         // All "no node is alive" incidents share one id, so they must also match by time.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true

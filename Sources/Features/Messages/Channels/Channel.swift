@@ -44,7 +44,8 @@ package struct Channel: Equatable, Sendable {
     package var language: MessageLanguage { spec.language }
     /// Whether this is a mail channel that requires an encrypted connection.
     package var requiresTLS: Bool {
-        type == .mail && spec.startsTLS ?? (spec.user != nil || spec.authorities != nil)
+        let isRequiredByDefault = spec.user != nil || spec.authorities != nil
+        return type == .mail && (spec.startsTLS ?? isRequiredByDefault)
     }
     /// Whether this is a mail channel that tries STARTTLS but also sends without it.
     package var prefersTLS: Bool {

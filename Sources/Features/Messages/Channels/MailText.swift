@@ -97,9 +97,9 @@ struct MailText {
                     lines.append(line + "=")
                     line = ""
                 }
-                let isPlain =
-                    byte == 0x20
-                    ? index + 1 < source.count : (0x21...0x7E).contains(byte) && byte != 0x3D
+                let isInnerSpace = byte == 0x20 && index + 1 < source.count
+                let isPrintable = (0x21...0x7E).contains(byte) && byte != UInt8(ascii: "=")
+                let isPlain = isInnerSpace || isPrintable
                 line +=
                     isPlain ? String(Unicode.Scalar(byte)) : "=" + [byte].hexadecimal.uppercased()
             }

@@ -276,9 +276,10 @@ package struct ChannelQueue: Sendable {
         of type: ChannelType?
     ) -> [Message] {
         change(where: { message in
-            message.state == .waiting && message.isFiringAlert
-                && (message.wasRefused && closed.contains(message.thread)
-                    || type?.medium == .call && settled.contains(message.thread))
+            guard message.state == .waiting, message.isFiringAlert else { return false }
+            let isNeedlessRetry = message.wasRefused && closed.contains(message.thread)
+            let isNeedlessCall = type?.medium == .call && settled.contains(message.thread)
+            return isNeedlessRetry || isNeedlessCall
         }) { $0.state = $0.wasRefused ? .refused : .withdrawn }
     }
 
@@ -286,7 +287,7 @@ package struct ChannelQueue: Sendable {
     package mutating func expire(_ type: ChannelType?, at now: Instant) -> [Message] {
         let oldest = type.map { now - $0.staleAfter }
         return change(where: { message in
-            message.state == .waiting && oldest.map { message.created < $0 } != false
+            message.state == .waiting && (oldest.map { message.created < $0 } ?? true)
         }) {
             $0.state = type == nil ? .refused : .expired
             if type == nil { $0.response = "there is no channel \($0.address.channel)" }
@@ -334,14 +335,15 @@ extension Message {
         tries += 1
         response = attempt.response
         wasRefused = attempt.outcome == .refused
-        let isOnce = isTest || isRefresh
+        let isTriedOnce = isTest || isRefresh
         switch attempt.outcome {
         case .sent: state = .sent
-        case .refused: state = alert != nil && !isOnce && !attempt.isFinal ? .waiting : .refused
-        case .later: state = isOnce ? .expired : .waiting
+        case .refused:
+            state = alert != nil && !isTriedOnce && !attempt.isFinal ? .waiting : .refused
+        case .later: state = isTriedOnce ? .expired : .waiting
         case .unknown:
             // A duplicate alert is better than none, but other duplicates only cost money.
-            let isLast = isOnce || isSentOnce || isPhone && !isOfIncident
+            let isLast = isTriedOnce || isSentOnce || (isPhone && !isOfIncident)
             let isExhausted =
                 tries > Self.unansweredLimit && mayBeSent && (isPhone || !isOfIncident)
             state = isLast || isExhausted ? .unknown : .waiting

@@ -61,7 +61,7 @@ package struct Mailing {
         at now: Instant
     ) throws(ValidationError) -> [Message] {
         let header = (table.first ?? []).map { MessageTask.rowPrefix + $0 }
-        let inText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
+        let columnsInText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
         let columns = try namedColumns(of: table.first ?? [])
         var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
         if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
@@ -69,6 +69,7 @@ package struct Mailing {
         let excess = "the messages exceed \(SizeText.format(limit)) in total"
         let tooLarge = ValidationError(detail: "\(excess); use fewer recipients, or send a link")
         var filler = TextFiller(budget: ByteBudget(limit), limitError: tooLarge)
+        // Each group is handled at its first row, so that the messages keep the rows' order.
         let groupKeys = table.dropFirst().map { row in columns.map { row[$0] } }
         for cells in columns.isEmpty ? [[]] : groupKeys {
             guard let rows = groups.removeValue(forKey: cells) else { continue }
@@ -79,8 +80,8 @@ package struct Mailing {
             }
             var document = try template.document(values)
             document.attachment = try fill(task.attachment ?? "")
-            let isPersonal =
-                !inText.isEmpty || !columns.isEmpty && [.sms, .call].contains(channel.type.medium)
+            let isPhone = [.sms, .call].contains(channel.type.medium)
+            let isPersonal = !columnsInText.isEmpty || (!columns.isEmpty && isPhone)
             if !isPersonal || task.attachment != nil { document.table = table.prefix(1) + rows }
             let size = JSON.bytes(document.value).count
             guard size <= Self.byteLimit else { throw Self.tooLong }

@@ -42,9 +42,8 @@ extension String {
             return scalars[index].properties.isAlphabetic || ("0"..."9").contains(scalars[index])
         }
         let harmless = scalars.enumerated().map { index, scalar in
-            let isMarkup =
-                scalar == "~" || scalar == "_" && !(isOfWord(index - 1) && isOfWord(index + 1))
-            return isMarkup ? scalar.fullWidth : scalar
+            let isEmphasis = scalar == "_" && !(isOfWord(index - 1) && isOfWord(index + 1))
+            return scalar == "~" || isEmphasis ? scalar.fullWidth : scalar
         }
         return String(UnicodeScalarView(harmless))
     }

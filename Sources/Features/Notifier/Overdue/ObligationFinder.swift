@@ -48,8 +48,9 @@ struct ObligationFinder {
             + snapshot.jobs.compactMap { job in job.missingPing.flatMap { job.obligation($0) } }
         let outboxes = snapshot.jobs.filter { $0.isPaused && $0.spec?.isOutbox == true }
             .compactMap { $0.obligation(.pausedOutbox($0.uid)) }
+        // Excused work is kept only if it was in the last scan too, and its job has an incident.
         let owed = (all + outboxes).filter {
-            !$0.isExcused || former.contains($0.work) && listed.contains($0.job)
+            !$0.isExcused || (former.contains($0.work) && listed.contains($0.job))
         }
         return Dictionary(grouping: owed, by: \.work.kind).values.flatMap {
             tenantSample(of: $0) { ($0.job, $0.work) }

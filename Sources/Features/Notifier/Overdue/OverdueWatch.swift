@@ -48,10 +48,9 @@ struct OverdueWatch {
             alerts.raise(wait: incident, because: reason, causes: [reason.code], at: now)
         }
         // A new notifier keeps inherited incidents open until it has watched long enough to judge.
-        let listed = Set(
-            (watchedFor < threshold * 2 ? obligations : overdue + obligations.filter(\.isExcused))
-                .map(\.job)
-        )
+        let canJudge = watchedFor >= threshold * 2
+        let outstanding = canJudge ? overdue + obligations.filter(\.isExcused) : obligations
+        let listed = Set(outstanding.map(\.job))
         let wereGone = exchange(&gone, with: [])
         for topic in alerts.open.keys
         where topic.kind == .overdue && topic.job.map(listed.contains) != true {

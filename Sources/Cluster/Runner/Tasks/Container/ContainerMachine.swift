@@ -137,7 +137,8 @@ struct ContainerMachine: Equatable, Sendable {
     }
 
     private mutating func stop(_ signal: EndSignal, hasProgram: Bool) -> [Action] {
-        let isFirst = !exchange(&isStopped, with: true)
+        let isFirst = !isStopped
+        isStopped = true
         return switch step {
         case .findImage, .pull: [.cancelCall]
         // Interrupting these would leave state that podman cannot remove; the task has not begun.

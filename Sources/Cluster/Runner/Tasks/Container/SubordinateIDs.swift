@@ -27,6 +27,7 @@ package enum SubordinateIDs {
     /// Users with neighbouring ids get different ranges, so that suggestions for several users do
     /// not overlap.
     package static func missing(for user: HostUser, in tables: [String]) -> ClosedRange<Int>? {
+        // Each row has a user, the first id of its range, and the range's size.
         let rows = tables.map { table in
             table.split(separator: "\n").map { $0.split(separator: ":") }.filter { $0.count == 3 }
         }

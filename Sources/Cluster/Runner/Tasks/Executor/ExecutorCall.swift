@@ -37,6 +37,7 @@ struct ExecutorCall: Sendable {
         (job, log) = (.of(id), .integer(ExecutorTask.logID(of: grant.run)))
         let given = grant.inputs[ExecutorTask.paramInput].map(Value.string)
         param = if let given { given } else { try order.filling(.string(task.param)) }
+        // Addresses are compared in pieces, so that a trailing slash makes no difference.
         let wanted = grant.inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
             $0.trimmed.split(separator: "/")
         }
@@ -60,7 +61,7 @@ struct ExecutorCall: Sendable {
 
     /// The first executor that responds, or the first idle one if the task requires that.
     func choose() async -> Executor? {
-        var fallbacks: [(executor: Executor, isThere: Bool)] = []
+        var fallbacks: [(executor: Executor, isFromExecutor: Bool)] = []
         for executor in executors {
             let response = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
             // `beat` is a liveness check. Accept any JSON; a refused run then gives the cause.
@@ -70,7 +71,7 @@ struct ExecutorCall: Sendable {
                 fallbacks.append((executor, response.isFromExecutor))
             }
         }
-        return (fallbacks.first(where: \.isThere) ?? fallbacks.first)?.executor
+        return (fallbacks.first(where: \.isFromExecutor) ?? fallbacks.first)?.executor
     }
 
     /// Starts the run; overlap is decided by the store, and the timeout is enforced by the runner.

@@ -290,10 +290,10 @@ extension HTTPRun {
     ///
     /// They may come in either order. The server is free to ignore the cancellation.
     private func cancelRemoteWorkIfEnding() {
-        let (plan, location) = state.withLock {
-            ($0.isWaiting && $0.isEnding && !$0.isOver ? $0.plan : nil, $0.location)
+        let (isDue, plan, location) = state.withLock {
+            ($0.isWaiting && $0.isEnding && !$0.isOver, $0.plan, $0.location)
         }
-        guard let plan else { return }
+        guard isDue, let plan else { return }
         let call = location.flatMap { plan.cancelCall(for: $0, at: SystemClock.wall) }
         Task { [self] in
             var message = "the work cannot be cancelled: its server sent no usable Location header"

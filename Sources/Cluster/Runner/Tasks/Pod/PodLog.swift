@@ -62,7 +62,9 @@ struct PodLog {
         }
         unfinished += rest
         if unfinished.count > Self.lineBytes { flush(into: &text) }
-        let hasGap = exchange(&isLineCut, with: false) || !text.isEmpty && hadGap && !overlaps
+        let resumesWithoutOverlap = !text.isEmpty && hadGap && !overlaps
+        let hasGap = isLineCut || resumesWithoutOverlap
+        isLineCut = false
         return (hasGap ? [.gap] : []) + (text.isEmpty ? [] : [.text(text)])
     }
 

@@ -3,7 +3,7 @@ internal import Vocabulary
 /// Decides a node's next request to Kubernetes about one Pod, and when the run is over.
 ///
 /// A Pod is created with a scheduling gate, which is opened by the Pod's uid. Once a Pod may be
-/// running, only Kubernetes or a person ends the run. Every wait has a deadline and a second way,
+/// running, only Kubernetes or a person ends the run. Every wait has a deadline and a fallback,
 /// and is reported if it lasts; `design/tasks.md` lists them.
 struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
@@ -167,12 +167,15 @@ struct PodMachine: Sendable {
         }
         let hasNewGrace = grace != nil && !isGraceSent
         let isExpired = pod.deadline == .seconds(1) && pod.isAdmitted
-        if !hasNewGrace, pod.isDeleted || isExpired && !isStuck { return .read }
+        let isBeingStopped = pod.isDeleted || (isExpired && !isStuck)
+        if !hasNewGrace, isBeingStopped { return .read }
         let deletion = Call.delete(uid: pod.uid, grace: hasNewGrace ? grace : nil)
         guard pod.isAdmitted, !isExpired, !isStuck else { return deletion }
+        let isWorthKeeping = pod.hasStarted || (!isKilled && pod.keepFailed > .zero)
+        let prefersExpiry = !hasNewGrace && isWorthKeeping
         // A quota or a policy may forbid either way of stopping it, so they take turns.
-        let prefersExpiry = !hasNewGrace && (pod.hasStarted || !isKilled && pod.keepFailed > .zero)
-        return prefersExpiry == failedStops.isMultiple(of: 2) ? .expire(uid: pod.uid) : deletion
+        let usesExpiry = failedStops.isMultiple(of: 2) ? prefersExpiry : !prefersExpiry
+        return usesExpiry ? .expire(uid: pod.uid) : deletion
     }
 
     /// Records that `request` is about to be sent, or returns `false` if it must wait.
@@ -304,7 +307,8 @@ struct PodMachine: Sendable {
         isPodOutdated = false
         creation.recordPod()
         mayBeUngated = mayBeUngated || found.gate == nil
-        if let container = found.logContainer, !exchange(&isFollowed, with: true) {
+        if let container = found.logContainer, !isFollowed {
+            isFollowed = true
             if seenAt.duration(to: now) >= Self.rotationInterval {
                 actions.append(.note(Self.lateLogNote))
             }
@@ -398,12 +402,13 @@ struct PodMachine: Sendable {
         var actions = reportWait(nil) + recover() + (isStuck ? [.stuck(on: nil)] : [])
         let codes = (task.successCodes.isEmpty ? [0] : task.successCodes) + task.skipCodes
         let isSuccess = codes.contains { ending == .exit(.code(Int32(clamping: $0))) }
-        if let pod, !isSuccess, !isKilled, startTimeoutReason == nil {
+        let hasFailed = !isSuccess && !isKilled
+        if let pod, hasFailed, startTimeoutReason == nil {
             actions.append(.recordEvidence(pod))
         }
         if let pod, !pod.hasLabels {
             actions.append(.release(pod))
-        } else if !isSuccess && !isKilled || logError != nil,
+        } else if hasFailed || logError != nil,
             let note = pod?.retentionNote(isLogUnread: logError != nil)
         {
             actions.append(.note(note))
@@ -429,8 +434,9 @@ struct PodMachine: Sendable {
     }
 
     private mutating func reportIfBlocked(by why: String, at now: MonotonicInstant) -> [Action] {
-        guard failingFor(at: now) >= Self.reportDelay else { return [] }
-        return exchange(&isBlocked, with: true) ? [] : [.blocked(by: why)]
+        guard failingFor(at: now) >= Self.reportDelay, !isBlocked else { return [] }
+        isBlocked = true
+        return [.blocked(by: why)]
     }
 
     /// Records that no necessary request is failing any more.

@@ -152,8 +152,9 @@ final class PodRun: ProcesslessTask {
                 let progress = state.checkLog(isHeld: watch.api.areLogsHeld)
                 return state.machine.handle(log: progress, at: SystemClock.monotonic)
             }
-            guard !exchange(&state.hasLogEnded, with: false) || copy?.ending != nil, let copy
-            else { return nil }
+            let mayBeOutdated = state.hasLogEnded && copy?.ending == nil
+            state.hasLogEnded = false
+            guard !mayBeOutdated, let copy else { return nil }
             return state.machine.handle(copy: copy, at: SystemClock.monotonic)
         }
         if let actions { return actions }

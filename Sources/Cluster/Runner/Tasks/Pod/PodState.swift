@@ -115,7 +115,7 @@ package struct PodState: Equatable, Sendable {
     var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodLabel.finalizer) }
 
     /// Whether an init container is running.
-    var isPreparing: Bool { steps.contains(where: \.isRunning) }
+    var isPreparing: Bool { setupSteps.contains(where: \.isRunning) }
 
     /// The container whose log to copy: the run's own, or the init container that failed.
     var logContainer: String? { hasStarted ? container : failedStep?.name }
@@ -151,10 +151,11 @@ package struct PodState: Equatable, Sendable {
     /// How the run's container ended; `nil` while it is running or may yet start.
     var ending: RunMachine.Ending? {
         if let end = mainContainer?.end { return ending(by: end) }
-        guard pod.status.hasFailed || isDeleted && machine.isEmpty else { return nil }
+        let isDeletedUnscheduled = isDeleted && machine.isEmpty
+        guard pod.status.hasFailed || isDeletedUnscheduled else { return nil }
         // Kubernetes has given up a silent kubelet, or the kubelet has lost the container.
         if hasStarted || mainContainer?.hasEndedBefore == true { return .vanished }
-        if let overdue { return .overdue(nil, overdue) }
+        if let exceededDeadline { return .overdue(nil, exceededDeadline) }
         // A kubelet that turns a Pod away gives a reason, and has run none of its containers.
         let isRejected =
             pod.status.statusReason.code != .unsaid && !containers.contains(where: \.hasRun)
@@ -170,10 +171,12 @@ package struct PodState: Equatable, Sendable {
     private func ending(by end: PodDocument.End) -> RunMachine.Ending {
         let exit = ExitStatus.code(end.exitCode)
         // With a sidecar, or while nobody watches, the Pod may be ended long after its container.
-        if let overdue, let start = pod.status.startedAt, start.duration(to: end.time) >= overdue {
-            return .overdue(exit, overdue)
+        if let limit = exceededDeadline, let start = pod.status.startedAt,
+            start.duration(to: end.time) >= limit
+        {
+            return .overdue(exit, limit)
         }
-        let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
+        let stopRequests = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
         // A kubelet that stops a Pod itself records that only after the containers have ended.
         let latestRecord = end.time + grace + KubeletDeadline.reportTimeout
         // After a reboot that record is late, but the exit code still shows the signal.
@@ -186,8 +189,9 @@ package struct PodState: Equatable, Sendable {
             ![.unsaid, .deadlineExceeded].contains(pod.status.statusReason.code)
             && !isEvictedLater && !isOutlived
         // Kubernetes may announce an eviction and then not carry it out.
-        let isCut = (isDeleted || pod.status.hasFailed) && cuts.contains { $0 <= end.time }
-        if let disruption, isStoppedByKubelet || isCut {
+        let isCutShort =
+            (isDeleted || pod.status.hasFailed) && stopRequests.contains { $0 <= end.time }
+        if let disruption, isStoppedByKubelet || isCutShort {
             // An eviction for exceeding the Pod's own limits does not get the condition.
             return pod.status.eviction == nil
                 ? .limited(exit, Reasons.endings.podFailed(disruption))
@@ -205,14 +209,16 @@ package struct PodState: Equatable, Sendable {
     }
 
     /// The init containers that are not sidecars.
-    private var steps: [PodDocument.Container] {
+    private var setupSteps: [PodDocument.Container] {
         pod.status.initContainers.filter { !pod.spec.sidecars.contains($0.name) }
     }
 
-    private var failedStep: PodDocument.Container? { steps.first { ($0.end?.exitCode ?? 0) != 0 } }
+    private var failedStep: PodDocument.Container? {
+        setupSteps.first { ($0.end?.exitCode ?? 0) != 0 }
+    }
 
     /// The deadline for which Kubernetes stopped the Pod, if it did.
-    private var overdue: Duration? {
+    private var exceededDeadline: Duration? {
         pod.status.statusReason.code == .deadlineExceeded ? deadline : nil
     }
 

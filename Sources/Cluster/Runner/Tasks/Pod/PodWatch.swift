@@ -111,6 +111,7 @@ package final class PodWatch: Sendable {
         state.withLock { $0.isReadingWarnings = false }
     }
 
+    /// Records that the copy is being read, and starts to keep it current if nothing does yet.
     private func use() {
         let former = state.withLock { exchange(&$0.usedAt, with: SystemClock.monotonic) }
         if former == nil { Task { await keepCurrent() } }
@@ -140,7 +141,8 @@ package final class PodWatch: Sendable {
                     hasWarned = false
                 } catch {
                     nextWatch = SystemClock.monotonic + Self.restInterval
-                    if !exchange(&hasWarned, with: true) {
+                    if !hasWarned {
+                        hasWarned = true
                         log.warning(
                             "pod.watch-failed",
                             ["site": "\(site)", "error": error.message]

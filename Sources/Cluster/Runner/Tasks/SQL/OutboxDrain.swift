@@ -12,7 +12,7 @@ struct OutboxDrain {
     /// A batch ends at this size, so that it fits into a message and a commit.
     private static let batchBytes = 512 << 10
     private static let noteLimit = 100
-    /// PostgreSQL without statistics takes `error IS NULL` for rare, and sorts the whole table.
+    /// Means `error IS NULL`, for which PostgreSQL without statistics would sort the whole table.
     private static let isNew = "CASE WHEN error IS NULL THEN 1 ELSE 0 END > 0"
 
     private let table: String
@@ -44,23 +44,23 @@ struct OutboxDrain {
         }
         // Refused rows are read again with those behind them. They take turns with new rows, so
         // that many of them delay nothing.
-        var retried = try refusedRange()
+        var idsToRetry = try refusedRange()
         repeat {
-            if let range = retried {
+            if let range = idsToRetry {
                 let rows = try read(
                     where: "id BETWEEN \(range.lowerBound) AND \(range.upperBound)",
                     notBehind: "r.id < \(range.lowerBound)"
                 )
                 let next = try send(rows) ?? range.upperBound + 1
-                retried = next <= range.upperBound ? next...range.upperBound : nil
+                idsToRetry = next <= range.upperBound ? next...range.upperBound : nil
             }
             let rows = try read(where: Self.isNew, notBehind: "r.error IS NOT NULL AND r.id < o.id")
             try send(rows)
-            if rows.isEmpty, retried == nil {
+            if rows.isEmpty, idsToRetry == nil {
                 let left = SystemClock.monotonic.duration(to: deadline)
                 DetachedThread.sleep(for: min(Self.pollInterval, left))
             }
-        } while SystemClock.monotonic < deadline || retried != nil
+        } while SystemClock.monotonic < deadline || idsToRetry != nil
         if applied > 0 { hooks.addNote("rows applied: \(applied)") }
         if withoutEffect > 0 { hooks.addNote("of these, without effect: \(withoutEffect)") }
         guard let first = refusals.min(by: { $0.key < $1.key }) else { return }
@@ -121,10 +121,10 @@ struct OutboxDrain {
         var refusedKeys: Set<[String?]> = []
         var newErrors: [String: [Int64]] = [:]
         // The mark tells a later run how long ago the row may have set its timer.
-        var marked = Set(rows.filter { $0.row[.sent] == nil }.map(\.id))
-        try set(.sent, to: "\(SystemClock.wall)", in: marked)
+        var marksToUndo = Set(rows.filter { $0.row[.sent] == nil }.map(\.id))
+        try set(.sent, to: "\(SystemClock.wall)", in: marksToUndo)
         for ((id, row), result) in zip(rows, try hooks.apply(rows.map(\.row))) {
-            if case .failed = result { marked.remove(id) }
+            if case .failed = result { marksToUndo.remove(id) }
             switch result {
             case .waiting where refusedKeys.contains([row[.job], row[.key]]): break
             case .waiting: next = next ?? id
@@ -142,7 +142,7 @@ struct OutboxDrain {
             }
         }
         for (reason, ids) in newErrors { try set(.error, to: reason, in: ids) }
-        try set(.sent, to: nil, in: marked.subtracting(done))
+        try set(.sent, to: nil, in: marksToUndo.subtracting(done))
         // Row-level security can hide rows from a deletion, which would then be sent for ever.
         if !done.isEmpty,
             try run("DELETE FROM \(table) WHERE id IN (\(list(done)))").changedRows == 0
