@@ -63,6 +63,7 @@ struct BroadcastQueue: Equatable, Sendable {
         var dequeued: [(Broadcast, Int)] = []
         var skipped = 0
         for rank in queues.indices where left > Self.minRoom && skipped < Self.skipLimit {
+            let timesSent = rank / 2
             for _ in 0..<queues[rank].count where left > Self.minRoom && skipped < Self.skipLimit {
                 guard let broadcast = queues[rank].popFirst() else { break }
                 entries -= 1
@@ -75,12 +76,12 @@ struct BroadcastQueue: Equatable, Sendable {
                 }
                 guard size <= left else {
                     skipped += 1
-                    dequeued.append((broadcast, rank / 2))
+                    dequeued.append((broadcast, timesSent))
                     continue
                 }
                 left -= size
                 frames.append(frame)
-                dequeued.append((broadcast, rank / 2 + 1))
+                dequeued.append((broadcast, timesSent + 1))
             }
         }
         for (broadcast, times) in dequeued {

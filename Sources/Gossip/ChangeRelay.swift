@@ -213,9 +213,9 @@ struct ChangeRelay: Equatable, Sendable {
             left -= item.size
         }
         let isSoon = lastSentAt.map { $0.duration(to: now) < tuning.burstThreshold } ?? false
-        let isStream = isSoon || outgoing.count > 1
+        let isSustained = isSoon || outgoing.count > 1
         window =
-            isStream
+            isSustained
             ? min(tuning.longestPushWindow, window * 2) : max(tuning.pushWindow, window / 2)
         lastSentAt = now
         dropOutgoing()

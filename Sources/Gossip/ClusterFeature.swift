@@ -165,8 +165,9 @@ extension [Member] {
     /// feature would make stored data unreadable to them.
     package func lacking(_ feature: ClusterFeature) -> [Member] {
         filter { member in
-            member.release != rotaVersion && (member.isPresent || feature.breaksOldMembers)
-                && Release(member.release).map { $0 < feature.since } == true
+            let counts = member.isPresent || feature.breaksOldMembers
+            guard member.release != rotaVersion, counts else { return false }
+            return Release(member.release).map { $0 < feature.since } ?? false
         }
     }
 }

@@ -173,8 +173,8 @@ extension GossipMachine {
     /// The replica positions of members that are present, or that failed within `span`.
     package func positionsSeen(within span: Duration, at now: MonotonicInstant) -> [Position] {
         roster.records.filter { record in
-            record.member.isPresent
-                || record.member.state == .failed && record.since.duration(to: now) <= span
+            if record.member.isPresent { return true }
+            return record.member.state == .failed && record.since.duration(to: now) <= span
         }.map(\.member.position)
     }
 

@@ -10,7 +10,7 @@ extension GossipMachine {
     private static let contactsPerRedial = 8
     private static let failedPerRedial = 3
     /// The most addresses kept in `contacts` for failed members that the roster has forgotten.
-    private static let reapedContacts = 128
+    private static let reapedContactLimit = 128
     private static let reapInterval = Duration.seconds(60)
     private static let leaveFanOut = 64
     private static let leaveQuorum = 3
@@ -30,7 +30,7 @@ extension GossipMachine {
         let others = addresses.filter { $0 != me.address && !known.contains($0) }
         let added = others.prefix(max(0, Self.contactLimit - contacts.count)).withoutDuplicates
         contacts += added
-        guard !added.isEmpty, deadlines.pushPull != nil, !isLeaving else { return }
+        guard !added.isEmpty, isRunning, !isLeaving else { return }
         deadlines.joins.insert(now, at: 0)
     }
 
@@ -91,12 +91,13 @@ extension GossipMachine {
         mergeRoster(snapshot, at: now)
         let known = Set(theirs.hashes)
         // A peer that knows no members yet also receives the failed and departed ones.
-        let isNew = known.count <= 1
+        let knowsNobody = known.count <= 1
         var statements = known.contains(me.rosterHash) ? [] : [ownStatement]
         var own: Set<UInt64> = [me.rosterHash]
         for record in roster.records {
             own.insert(record.rosterHash)
-            let isLacking = record.member.isPresent ? !known.contains(record.rosterHash) : isNew
+            let isLacking =
+                record.member.isPresent ? !known.contains(record.rosterHash) : knowsNobody
             guard isLacking, record.member.name != theirs.sender.name,
                 statements.count < RosterSnapshot.limit
             else { continue }
@@ -202,7 +203,7 @@ extension GossipMachine {
         // Keep the addresses of reaped members: one may be the only way to rejoin.
         for member in reaped where member.state == .failed {
             guard !contacts.contains(member.address) else { continue }
-            if reapedContacts >= Self.reapedContacts {
+            if reapedContacts >= Self.reapedContactLimit {
                 contacts.remove(at: contacts.count - reapedContacts)
                 reapedContacts -= 1
             }
@@ -216,7 +217,7 @@ extension GossipMachine {
     mutating func leave(at now: MonotonicInstant) {
         guard !isLeaving else { return }
         isLeaving = true
-        guard deadlines.pushPull != nil else { return outbox.append(.left) }
+        guard isRunning else { return outbox.append(.left) }
         me.flags.insert(.draining)
         me.version.state = .left
         // Clear the other timers, since one left overdue would wake the machine constantly.

@@ -129,8 +129,9 @@ extension GossipMachine {
     private mutating func refute(_ claimed: Member, at now: MonotonicInstant) -> Statement? {
         let isElsewhere = claimed.address != me.address
         if claimed.bootEpoch > me.bootEpoch {
+            let isLiveElsewhere = isElsewhere && claimed.isPresent
             // An epoch near the encodable maximum cannot have come from a clock.
-            guard !isElsewhere || !claimed.isPresent, claimed.bootEpoch < Self.maxEpoch else {
+            guard !isLiveElsewhere, claimed.bootEpoch < Self.maxEpoch else {
                 reportNameConflict(about: claimed.address, at: now)
                 return nil
             }

@@ -321,7 +321,7 @@ package struct GossipMachine: Sendable {
     }
 
     private mutating func runDueWork(at now: MonotonicInstant) {
-        guard deadlines.pushPull != nil else { return }
+        guard isRunning else { return }
         finishLeaving(at: now)
         probeIfDue(at: now)
         failOverdue(at: now)
@@ -364,6 +364,8 @@ package struct GossipMachine: Sendable {
 
     /// The `sender` value for responses, which includes the wall clock time.
     var responseSender: Sender { modified(sender) { $0.health.wallClock = wallClock } }
+
+    var isRunning: Bool { deadlines.pushPull != nil }
 
     var ownStatement: Statement { Statement(me, by: me.name) }
 

@@ -35,6 +35,7 @@ package struct MemberFlags: OptionSet, Sendable {
 extension Member {
     /// Whether the member may still be running tasks while cut off from the cluster or the store.
     package var mayBeCutOff: Bool {
-        hasVanished || state != .left && (state != .alive || flags[.sessionLost])
+        if hasVanished { return true }
+        return state == .alive ? flags[.sessionLost] : state != .left
     }
 }

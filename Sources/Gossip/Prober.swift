@@ -218,6 +218,7 @@ extension GossipMachine {
         {
             return member
         }
+        // The second pass takes from a newly shuffled queue.
         for _ in 0..<2 {
             while let name = prober.queue.popLast() {
                 if let member = roster[name]?.member, member.isPresent { return member }

@@ -90,6 +90,7 @@ struct Roster: Equatable, Sendable {
     func successor(of name: NodeName) -> Member? {
         let next = presentSlots.min { slot, known in
             let (one, other) = (records[slot].member.name, records[known].member.name)
+            // Names after `name` come first, and each of the two groups is in name order.
             return (one > name) == (other > name) ? one < other : one > name
         }
         return next.map { records[$0].member }

@@ -48,8 +48,11 @@ extension LeaseStore {
         var found: [PendingStart] = []
         for chunk in jobs.slices(ofAtMost: 500) {
             let page = try await pendingStarts(.repetitions(of: Array(chunk)), limit: .max)
-            found += page.isCut ? [] : page.pendingStarts
-            for job in chunk where page.isCut { found += try await pendingStarts(of: job) }
+            if page.isCut {
+                for job in chunk { found += try await pendingStarts(of: job) }
+            } else {
+                found += page.pendingStarts
+            }
         }
         return found
     }

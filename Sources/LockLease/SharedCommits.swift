@@ -38,6 +38,7 @@ package final class SharedCommits<Key: Hashable & Sendable, Request: Sendable, A
             guard hasRoom else { return }
             // In a task of its own, one caller's cancellation cannot abort the shared commit.
             Task {
+                // Capturing the caller's actor makes the task start on it.
                 _ = isolation
                 guard let first = nextBatch(of: key, limit: limit, after: { _ in }) else { return }
                 await send(from: first, of: key, commitLimit: commitLimit, commit: commit)
@@ -57,9 +58,10 @@ package final class SharedCommits<Key: Hashable & Sendable, Request: Sendable, A
             var rest = batch.requests
             while !rest.isEmpty {
                 let answers = await commit(rest.map { request, _ in request })
-                rest = zip(rest, answers).compactMap { request, answer in
-                    guard let answer else { return request }
-                    request.1.resume(returning: answer)
+                rest = zip(rest, answers).compactMap { entry, answer in
+                    guard let answer else { return entry }
+                    let (_, waiter) = entry
+                    waiter.resume(returning: answer)
                     return nil
                 }
             }

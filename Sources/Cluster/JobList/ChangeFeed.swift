@@ -162,9 +162,7 @@ package final class ChangeFeed: Sendable {
                 state.waiterCount += 1
                 let waiter = Waiter(deadline: deadline, continuation: continuation)
                 state.waiters[state.waiterCount] = waiter
-                guard state.alarm.map({ deadline < $0 }) ?? true else {
-                    return (state.waiterCount, nil)
-                }
+                if let armed = state.alarm, armed <= deadline { return (state.waiterCount, nil) }
                 state.alarm = deadline
                 return (state.waiterCount, deadline)
             }

@@ -32,7 +32,7 @@ package final class FeedCursor: Sendable {
         /// Whether the watcher was notified that it is lagging and has not caught up yet.
         var isLagging = false
         /// How often damaged rows of the replica had been repaired when this cursor started.
-        var fixes: Int?
+        var fixCountAtStart: Int?
     }
 
     /// The records from one read, and the revision that it reached.
@@ -124,8 +124,8 @@ package final class FeedCursor: Sendable {
     private func checkForRepairs() async throws(FeedError) {
         let fixes = feed.replica.fixCount.withLock(\.self)
         let before = state.withLock { state in
-            state.fixes = state.fixes ?? fixes
-            return state.fixes
+            if state.fixCountAtStart == nil { state.fixCountAtStart = fixes }
+            return state.fixCountAtStart
         }
         guard before != fixes else { return }
         let head = await feed.replica.position().revision
@@ -139,7 +139,8 @@ package final class FeedCursor: Sendable {
         }
         let deadline = SystemClock.monotonic + feed.settings.futureTimeout
         var bounds = try await bounds(of: revision)
-        while case let head = bounds.meta.position.revision, head < revision {
+        while bounds.meta.position.revision < revision {
+            let head = bounds.meta.position.revision
             guard SystemClock.monotonic < deadline else { throw .future(head: head) }
             try await wait(whileAt: head, until: deadline)
             bounds = try await self.bounds(of: revision)

@@ -52,8 +52,8 @@ extension Replica: AuditedList {
         try write { file, meta in
             for (key, record) in rows {
                 let old = try file.connection.records(where: ObjectKey.isEqual, key.columns).first
-                guard old != record, record.map({ $0.revision <= meta.position.revision }) ?? true
-                else { continue }
+                guard old != record else { continue }
+                if let record, record.revision > meta.position.revision { continue }
                 meta.live += try record.map(file.put) ?? file.remove(key)
                 fixed.append(key)
             }

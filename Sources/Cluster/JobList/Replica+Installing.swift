@@ -95,8 +95,10 @@ extension Replica {
         try reopen()
         neededAfter = nil
         recent.restart(at: file.meta.position)
+        // Without a later revision, readers notice the new rows only by this count.
         if position.revision <= have.revision { fixCount.withLock { $0 += 1 } }
-        for observer in replacementObservers.withLock(\.self) where have != .start {
+        let wasEmpty = have == .start
+        for observer in replacementObservers.withLock(\.self) where !wasEmpty {
             observer(position)
         }
         notifyObservers()

@@ -125,9 +125,9 @@ extension Replica {
             try statement.bind(key.lowerBound + [.integer(max(1, limit))])
             var rows = ByteWriter(capacity: limit * 512)
             var head = ByteWriter()
-            var (count, last) = (0, 0)
+            var (count, lastOffset) = (0, 0)
             while rows.bytes.count < settings.pageBytes, try statement.step() {
-                last = rows.bytes.count
+                lastOffset = rows.bytes.count
                 RowCodec.append(statement.row, to: &rows, by: &head)
                 count += 1
             }
@@ -140,7 +140,7 @@ extension Replica {
                 digest: Hashing.digest(rows.bytes),
                 rows: rows.bytes
             )
-            return (chunk, ifValid { try RawRow(chunk.rows, at: &last).key(in: chunk.rows) })
+            return (chunk, ifValid { try RawRow(chunk.rows, at: &lastOffset).key(in: chunk.rows) })
         }
     }
 

@@ -31,9 +31,8 @@ extension Replica {
             needed: neededAfter,
             newest: try newestLogged()
         )
-        guard let oldest = try oldestLogged(), rule.isSurplus(oldest, in: meta, slack: 10) else {
-            return
-        }
+        guard let oldest = try oldestLogged() else { return }
+        guard rule.isSurplus(oldest, in: meta, withSlack: true) else { return }
         let limit = max(Self.dropLimit, 2 * count)
         try write { file, meta in
             for entry in try file.connection.logged(from: meta.firstLogged, limit: limit) {
@@ -43,7 +42,8 @@ extension Replica {
                 meta.horizon = entry.position
             }
             try file.connection.run("DELETE FROM log WHERE number<?", [.integer(meta.firstLogged)])
-            if let horizon = try file.tombstonesEnd(below: meta.horizon.revision, by: rule, limit) {
+            let logStart = meta.horizon.revision
+            if let horizon = try file.lastExpiredTombstone(below: logStart, by: rule, limit) {
                 try file.connection.run(
                     "DELETE FROM object WHERE deleted=1 AND (epoch, sequence)<=(?, ?)",
                     horizon.columns
@@ -94,16 +94,14 @@ struct RetentionRule {
 
     /// Whether `entry` may be dropped, because it is too old or the log is too large.
     ///
-    /// A `slack` of 10 lets the log exceed its count and byte limits by a tenth; the default allows
-    /// no excess.
-    func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, slack: Int64 = .max) -> Bool {
+    /// `withSlack` lets the log exceed its count and byte limits by a tenth.
+    func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, withSlack: Bool = false) -> Bool {
         let count = meta.nextLogged - entry.number
         let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
         let age = entry.at.duration(to: newest)
-        guard
-            count > most + most / slack || meta.logBytes > bytes + bytes / slack
-                || age > settings.keptAge
-        else { return false }
+        let divisor: Int64 = withSlack ? 10 : .max
+        let isTooLarge = count > most + most / divisor || meta.logBytes > bytes + bytes / divisor
+        guard isTooLarge || age > settings.keptAge else { return false }
         guard let needed, entry.position.revision > needed else { return true }
         // Retain entries for a lagging member, but only up to twice the limits.
         return count > 2 * most || meta.logBytes > 2 * bytes
@@ -111,14 +109,14 @@ struct RetentionRule {
 
     /// Whether a tombstone is old enough to drop, and no member still needs its revision.
     func isExpired(_ revision: Revision, deletedAt at: Instant) -> Bool {
-        at.duration(to: newest) >= settings.tombstonesKept
-            && needed.map { revision <= $0 } ?? true
+        if let needed, revision > needed { return false }
+        return at.duration(to: newest) >= settings.tombstonesKept
     }
 }
 
 extension ReplicaFile {
     /// Returns the highest revision whose tombstones may be dropped, or `nil` if there is none.
-    fileprivate func tombstonesEnd(
+    fileprivate func lastExpiredTombstone(
         below horizon: Revision,
         by rule: RetentionRule,
         _ limit: Int

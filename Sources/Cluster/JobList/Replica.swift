@@ -146,6 +146,7 @@ package actor Replica: ReplicatedList {
     /// Applies the pending log entries to the objects.
     func flush() throws(ReplicaError) {
         guard !file.pending.isEmpty else { return }
+        // Every write applies them first, so an empty one is enough.
         try write { _, _ in }
     }
 
@@ -166,14 +167,14 @@ package actor Replica: ReplicatedList {
     ///
     /// A quarantined revision is accepted only from the store from then on.
     package func applyFromPeer(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
-        var known: (revision: Revision, why: String)?
+        var blocked: (revision: Revision, why: String)?
         var accepted = batches
         for (index, batch) in batches.enumerated() where quarantineCount > 0 {
             let revision = batch.position.revision
             guard revision > file.meta.position.revision, let why = try quarantined(revision) else {
                 continue
             }
-            known = (revision, why)
+            blocked = (revision, why)
             accepted.removeSubrange(index...)
             break
         }
@@ -183,8 +184,8 @@ package actor Replica: ReplicatedList {
             try changeQuarantine(sql, revision.columns + [.text(why)])
             throw .quarantined(revision, why: why, isNew: true)
         }
-        if let known, result.outcome == nil {
-            throw .quarantined(known.revision, why: known.why, isNew: false)
+        if let blocked, result.outcome == nil {
+            throw .quarantined(blocked.revision, why: blocked.why, isNew: false)
         }
         return result.outcome ?? .applied(file.meta.position)
     }
@@ -298,7 +299,7 @@ extension ReplicaFile {
         _ batches: [ChangeBatch],
         mayDefer: Bool = false
     ) throws -> (result: ApplyResult, applied: [ChangeBatch]) {
-        let waits = mayDefer && pending.hasCapacity(for: batches)
+        let isDeferred = mayDefer && pending.hasCapacity(for: batches)
         var result = ApplyResult.all
         var applied: [ChangeBatch] = []
         func accept(_ meta: inout ReplicaMeta) throws {
@@ -310,7 +311,7 @@ extension ReplicaFile {
                 case .follows:
                     let bytes = try connection.append(batch, number: meta.nextLogged)
                     meta.advance(over: [batch], bytes: bytes)
-                    if !waits { for record in batch.records { meta.live += try put(record) } }
+                    if !isDeferred { for record in batch.records { meta.live += try put(record) } }
                     applied.append(batch)
                 case .known: break
                 case .gap: result = .stopped(.gap(have: meta.position, next: batch.previous))
@@ -320,7 +321,7 @@ extension ReplicaFile {
                 guard case .all = result else { return }
             }
         }
-        if waits {
+        if isDeferred {
             try log(accept)
             for batch in applied { pending.add(batch) }
         } else {

@@ -179,6 +179,7 @@ extension Connection {
     ) throws {
         let placeholders = "(" + repeatElement("?", count: columns).joined(separator: ",") + ")"
         var next = 0
+        // Insert 50 rows at a time, and then the rest singly.
         for width in [50, 1] {
             let values = repeatElement(placeholders, count: width).joined(separator: ",")
             let statement = try prepare("INSERT INTO \(table) VALUES \(values)")

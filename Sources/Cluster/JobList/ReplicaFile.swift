@@ -99,7 +99,8 @@ final class ReplicaFile {
         let file = ReplicaFile(connection: connection, meta: meta, sums: sums)
         let end = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
         guard let end, end.number >= meta.nextLogged else {
-            return (end?.position ?? meta.horizon) == meta.position ? file : nil
+            let logEnd = end?.position ?? meta.horizon
+            return logEnd == meta.position ? file : nil
         }
         // The process ended before the objects were written; the log has all that they need.
         let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)

@@ -134,8 +134,9 @@ package actor StoreTailer {
                 }
             }
             var plan = TailPlan(have: have, head: head)
+            // Proceed as if the store had compacted the changes, which asks for a snapshot.
             if case .changes = plan.next, !hasTriedSnapshot,
-                try await isFar(have.revision, behind: head.revision)
+                try await isTooFar(have.revision, behind: head.revision)
             {
                 plan.recordPage(nil)
             }
@@ -173,7 +174,7 @@ package actor StoreTailer {
     /// Whether the replica lags so much that a snapshot is cheaper than the missed changes.
     ///
     /// Uses the median size of a few commits, so that one import does not skew the estimate.
-    private func isFar(_ have: Revision, behind head: Revision) async throws -> Bool {
+    private func isTooFar(_ have: Revision, behind head: Revision) async throws -> Bool {
         guard have.epoch == head.epoch, have < head else { return false }
         let commits = head.sequence - have.sequence
         let threshold = settings.snapshotThreshold

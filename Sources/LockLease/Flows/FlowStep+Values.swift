@@ -41,7 +41,8 @@ extension FlowStep {
         shard: Int?
     ) {
         var all = results
-        for (name, value) in given where (shard ?? .max) >= (shards.owners[name] ?? 0) {
+        for (name, value) in given {
+            if let shard, shard < shards.owners[name, default: 0] { continue }
             all[name] = value
             shards.owners[name] = shard
         }
@@ -137,8 +138,9 @@ extension FlowStep {
         guard name.hasPrefix(ResultName.shardsPrefix) else { return (nil, unknown) }
         let own = String(name.dropFirst(ResultName.shardsPrefix.count))
         if let loss = dropped[own] { return (nil, loss) }
+        let isUnsharded = shards.count == 0 && shards.results.isEmpty
         let values =
-            shards.count == 0 && shards.results.isEmpty
+            isUnsharded
             ? results[own].map { [$0] } ?? []
             : (shards.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
         guard !values.isEmpty else { return (nil, unknown) }

@@ -276,11 +276,12 @@ extension LeaseStore {
             laterApprovals += grants.filter { $0.key.attempt > 1 }.map(\.run)
         }
         guard !keys.isEmpty else { return outcomes }
-        var found: [RunKey: FlowStep?]
+        var found: [RunKey: FlowStep]
         var waitStarts: [RunID: Instant] = [:]
         do {
-            found = Dictionary(zip(keys, try await steps(of: keys))) { $1 }
-            for case (let key, let step?) in found {
+            let stored = Dictionary(zip(keys, try await steps(of: keys))) { $1 }
+            found = stored.compactMapValues { $0 }
+            for (key, step) in found {
                 found[key] = try await addingDelivery(to: step, of: key)
             }
             for id in laterApprovals { waitStarts[id] = try await run(id)?.claimedAt }
@@ -290,7 +291,7 @@ extension LeaseStore {
         return outcomes.map { outcome in
             guard case .won(var grants) = outcome else { return outcome }
             for index in grants.indices {
-                let step = found[grants[index].key] ?? nil
+                let step = found[grants[index].key]
                 grants[index].inputs = step?.inputs ?? [:]
                 grants[index].waitStart = waitStarts[grants[index].run]
                 grants[index].withheld = step?.withheld ?? [:]

@@ -92,6 +92,7 @@ extension JobFlow: StoredValue {
             for time in [pause.since, pause.end] { writer.put(time) }
         }
         writer.put(isSerial)
+        // An optional field is written if it or a later one is set.
         let hasGrace = outageGrace > .zero
         if cooldown != nil || site != nil || hasGrace { writer.put(cooldown ?? .zero) }
         if site != nil || hasGrace { writer.put(site?.description ?? "") }

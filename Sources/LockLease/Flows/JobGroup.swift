@@ -41,9 +41,9 @@ extension SliceFacts {
         for subject in subjects {
             var group = JobGroup(jobs: [subject])
             for fact in consulted[subject] ?? [] { group.add(fact) }
-            let apart = groups.partition(by: group.overlaps)
-            for other in groups[apart...] { group.add(other) }
-            groups.replaceSubrange(apart..., with: [group])
+            let firstOverlapping = groups.partition(by: group.overlaps)
+            for other in groups[firstOverlapping...] { group.add(other) }
+            groups.replaceSubrange(firstOverlapping..., with: [group])
         }
         // Data that was not read for one particular job may have affected any decision.
         return consulted[nil] == nil ? groups : [whole(changing: changed)]

@@ -89,7 +89,8 @@ extension StoreModel {
 
     /// Saves a finished step, and advances its downstream jobs.
     mutating func end(_ step: FlowStep, of job: JobCursor, _ time: Instant) {
-        guard step.outdated.isEmpty || !job.flow.isFollower else {
+        // An upstream job restarted while this step ran, so the step waits for it again.
+        if job.flow.isFollower, !step.outdated.isEmpty {
             var step = step
             step.reopen(for: step.outdated)
             save(step, job.uid, time)
@@ -221,6 +222,7 @@ extension StoreModel {
             step.inputs[name] = value
             step.withheld[name] = loss
         }
+        // Every follower gets a copy of the shards' lists, so withhold them if that is too much.
         let lists = step.inputs.filter { $0.key.hasPrefix(prefix + ResultName.shardsPrefix) }
         guard !lists.isEmpty, let copies = self.job(need.job)?.flow.followers.count,
             lists.values.reduce(0, { $0 + $1.utf8.count }) * copies > FlowStep.copiedListBytes

@@ -45,7 +45,7 @@ extension StoreModel {
     }
 
     /// Records and returns the end of the current cooldown of `job`; `nil` if there is none.
-    mutating func hold(_ job: JobCursor) -> Instant? {
+    mutating func deferToCooldownEnd(_ job: JobCursor) -> Instant? {
         guard let end = cooldownEnd(of: job) else { return nil }
         updateCooldown(of: job) { $0.heldUntil = max($0.heldUntil, end) }
         return end
@@ -72,7 +72,7 @@ extension StoreModel {
         guard let end = cooldownEnd(of: job), start.notBefore < end, !start.cause.isBackfill,
             start.cause != .catchUp
         else { return false }
-        move(start, to: hold(job) ?? end)
+        move(start, to: deferToCooldownEnd(job) ?? end)
         return true
     }
 
@@ -103,7 +103,8 @@ extension StoreModel {
     mutating func awaitedTime(for due: Instant, of uid: UID, begun: [Instant]) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
         let running = activeTimes(of: uid) { !$0.isBackfill }.filter { $0 <= due }
-        guard !running.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }
+        let mayHaveSkipped = !running.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd)
+        guard mayHaveSkipped else { return due }
         return (running + begun).max() ?? due
     }
 

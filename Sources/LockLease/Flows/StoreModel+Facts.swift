@@ -97,12 +97,15 @@ extension StoreModel {
     /// Returns the step: stored, rebuilt from its runs, or blank.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
-        let hasStep = require(.ledger(key))
-        let isLoaded = require(.ledger(StepIndex.key(job))) && hasStep
+        let isStepLoaded = require(.ledger(key))
+        let isLoaded = require(.ledger(StepIndex.key(job))) && isStepLoaded
         if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
             return stored
         }
-        guard isLoaded, time <= (index(of: job)?.horizon ?? .endOfTime) else { return FlowStep() }
+        guard isLoaded else { return FlowStep() }
+        // No step after the horizon has been discarded, so a missing one is blank.
+        let horizon = index(of: job)?.horizon ?? .endOfTime
+        guard time <= horizon else { return FlowStep() }
         return rebuiltStep(job, time)
     }
 

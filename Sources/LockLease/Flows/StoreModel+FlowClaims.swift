@@ -14,7 +14,8 @@ extension StoreModel {
         let countsAll = job.flow.cooldown != nil
         job.open =
             activeTimes(of: job.uid) { cause in
-                cause.isShard || cause == .schedule || countsAll && !cause.isBackfill
+                if cause.isShard || cause == .schedule { return true }
+                return countsAll && !cause.isBackfill
             }.count
         if job.flow.isSerial, job.open == 0, busyTime(inChainOf: job) != nil { job.open = 1 }
         return job
@@ -25,8 +26,8 @@ extension StoreModel {
     /// During a cooldown it queues a pending start. Otherwise the step waits for upstream jobs, is
     /// skipped or is sharded; if none of these applies, it queues a pending start for now.
     mutating func postpone(_ key: RunKey, _ cause: Cause, of job: JobCursor) {
-        let cooldownEnd = hold(job)
-        guard cooldownEnd != nil || !holdOrShard(key, cause, of: job) else { return }
+        let cooldownEnd = deferToCooldownEnd(job)
+        if cooldownEnd == nil, holdOrShard(key, cause, of: job) { return }
         // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
         add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : cooldownEnd ?? now)
     }
@@ -57,7 +58,7 @@ extension StoreModel {
         }
         try checkCooldown(for: start, of: job)
         if let other = awaitedChainTime(start, of: job) { throw .busyChain(other) }
-        guard !holdOrShard(start.key, start.cause, of: job) else {
+        if holdOrShard(start.key, start.cause, of: job) {
             pending[start.id] = nil
             return false
         }
@@ -67,14 +68,14 @@ extension StoreModel {
 
     /// Makes a step wait for upstream jobs, give up on them, or be sharded; returns whether it did.
     private mutating func holdOrShard(_ key: RunKey, _ cause: Cause, of job: JobCursor) -> Bool {
-        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job) { return true }
+        if job.flow.within != nil, holdForUpstream(key, cause, of: job) { return true }
         guard job.flow.shards != nil, !job.lacksNodes(in: claimContext) else { return false }
         createShards(key, cause, of: job)
         return true
     }
 
     /// Makes a step wait or skips it if its upstream jobs are not done; returns whether it did.
-    private mutating func isHeldByPrecondition(
+    private mutating func holdForUpstream(
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor
@@ -88,7 +89,8 @@ extension StoreModel {
         }
         resolveDependencies(of: &step, job, key.scheduledTime)
         // Manual starts do not wait for preconditions.
-        guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
+        let waitsForUpstream = cause.isOfSchedule || cause.isBackfill
+        if waitsForUpstream, !step.meets(job.flow) {
             if cause.isBackfill, !canStillBeMet(step, of: job, key.scheduledTime) {
                 if let need = job.flow.needs.first(where: { step.upstreamStates[$0.name] == nil }) {
                     step.reason = Reasons.steps.outcomeUnknown(need.name).text

@@ -127,13 +127,15 @@ extension StoreModel {
             && !self.step(need.job, time).isStandalone
         { copyUpstream(need, time, &step, for: job) }
         guard !isBusy(job, at: time) else { return false }
+        let wasKilled = step.state == .killed && step.isFinished
+        let isReadyFollower = job.flow.isFollower && step.meets(job.flow)
         return switch step.phase {
         // The step has no run or pending start left, as after a restore of the store.
         case .begun: true
         case .ended: !step.state.isSuccessful
         // A pause or a kill blocked the step, or an edit removed the job it waited for.
         case .passed, .waiting:
-            step.state == .killed && step.isFinished || job.flow.isFollower && step.meets(job.flow)
+            wasKilled || isReadyFollower
         }
     }
 
@@ -163,7 +165,11 @@ extension StoreModel {
         }
         for job in busy {
             var step = step(job.uid, time)
-            if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, time) }
+            // An outdated step would start again when it ends.
+            if !step.outdated.isEmpty {
+                step.outdated = []
+                save(step, job.uid, time)
+            }
             stop(job, time)
             _ = killRuns(by: author) { $0.job == job.uid && $0.scheduledTime == time }
         }

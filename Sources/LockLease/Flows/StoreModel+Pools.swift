@@ -192,15 +192,15 @@ extension StoreModel {
         guard free > use.countReservations(ahead, among: free, at: now) else {
             throw .reservedPool(pool.name, limit: limit(of: pool))
         }
-        let pace = rateLimiter(of: pool)
-        if let pace, pace.available <= 0 {
-            throw .poolRate(pool.name, pace.rate, until: pace.halfFullAt)
+        let limiter = rateLimiter(of: pool)
+        if let limiter, limiter.available <= 0 {
+            throw .poolRate(pool.name, limiter.rate, until: limiter.halfFullAt)
         }
         // A start that the quota is going to refuse must not use up its turn.
         if let (count, refusal) = remainingQuota(of: job.name.tenant), count < 1 { throw refusal }
-        if var pace {
-            pace.consume(1)
-            ledger[pool.limiterKey] = pace.bytes
+        if var limiter {
+            limiter.consume(1)
+            ledger[pool.limiterKey] = limiter.bytes
         }
         use.lapsed[job.uid.text] = nil
         if use.offered.removeValue(forKey: job.uid.text) != nil { use.served.insert(job.uid.text) }

@@ -22,13 +22,15 @@ extension StoreModel {
         }
         let hasSucceeded = step.phase == .ended && step.state.isSuccessful
         let isFollowed = step.state == .succeeded && !following.isEmpty
-        if hasSucceeded, order.scope == .failure || order.scope == .withoutDownstream && isFollowed
-        {
-            return FlowOutcome(.alreadySucceeded)
-        }
-        if job.flow.isFollower, !step.isStandalone, step.phase == .waiting || step.phase == .passed,
-            !step.meets(job.flow)
-        {
+        let mayRepeatSuccess =
+            switch order.scope {
+            case .failure: false
+            case .withoutDownstream: !isFollowed
+            case .always: true
+            }
+        if hasSucceeded, !mayRepeatSuccess { return FlowOutcome(.alreadySucceeded) }
+        let isUnstarted = step.phase == .waiting || step.phase == .passed
+        if job.flow.isFollower, !step.isStandalone, isUnstarted, !step.meets(job.flow) {
             return FlowOutcome(.upstreamNotMet)
         }
         if hasSucceeded || order.scope == .always { step.shards = StepShards() }
@@ -102,7 +104,7 @@ extension StoreModel {
         var step = currentStep(of: job, time)
         guard !isBusy(job, at: time) else { return FlowOutcome(.inProgress(job.name.name)) }
         guard step.phase != .waiting else { return FlowOutcome(.upstreamNotMet) }
-        guard step.phase != .ended || ![.succeeded, order.state].contains(step.state) else {
+        if step.phase == .ended, [.succeeded, order.state].contains(step.state) {
             return FlowOutcome(.alreadySucceeded)
         }
         if !step.isStandalone, leadsChain(job),

@@ -63,6 +63,7 @@ extension StoreModel {
 
     /// Whether `job` has a downstream job without a schedule of its own.
     mutating func leadsChain(_ job: JobCursor) -> Bool {
+        // `map` visits every follower, so that all missing ones are requested at once.
         job.flow.followers.map { self.job($0)?.flow.isFollower == true }.contains(true)
     }
 

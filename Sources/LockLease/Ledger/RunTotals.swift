@@ -182,6 +182,7 @@ extension LeaseStore {
         let stored = try await ledger(TotalsCheckpoint.key)
         var checkpoint = TotalsCheckpoint(stored, epoch: head.epoch)
         let batches = try await events(after: checkpoint.added, limit: 500)
+        // The events were pruned, so continue from the next known position.
         if batches == nil {
             checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head
         }

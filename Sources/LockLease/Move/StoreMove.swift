@@ -166,7 +166,9 @@ package struct StoreMove {
         var copied = waiting.first?.position
         while let position = copied {
             let batch = try source.event(after: position)
-            while let first = waiting.first, batch.map({ first.position < $0.position }) != false {
+            // A reader that has yet to read this batch resumes at the target's present head.
+            while let first = waiting.first {
+                if let batch, first.position >= batch.position { break }
                 let reader = waiting.removeFirst().reader
                 let head = try await target.eventHead()
                 let value = reader.moved(try source.ledger(reader.key), head)

@@ -91,9 +91,10 @@ extension StoreModel {
         for time in order.scheduledTimes {
             while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
             let isSkipped = proofs.first.map { $0.from < time } ?? false
+            let hasRecordWithoutSkip = attempts[time] != nil && !isSkipped
             if inProgress.contains(time) {
                 verdicts.append(.isInProgress)
-            } else if begun.contains(time) || attempts[time] != nil && !isSkipped {
+            } else if begun.contains(time) || hasRecordWithoutSkip {
                 verdicts.append(order.isRerun ? .startsAgain : .hasRun)
             } else if time > job.cursor.at {
                 verdicts.append(.isUpcoming)

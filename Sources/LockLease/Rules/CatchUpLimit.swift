@@ -25,7 +25,8 @@ package struct CatchUpLimit: Equatable, Sendable {
     package func apply(to runs: inout [PlannedRun], _ progress: inout Progress?) -> [SkipRange] {
         let missed = runs.filter { $0.cause == .catchUp }.map(\.scheduledTime)
         var used = 0
-        if let progress, (missed.first ?? .startOfTime) <= progress.through { used = progress.runs }
+        let firstMissed = missed.first ?? .startOfTime
+        if let progress, firstMissed <= progress.through { used = progress.runs }
         let surplus = missed.dropFirst(max(0, limit - used))
         if let first = surplus.first {
             runs.removeAll { $0.cause == .catchUp && $0.scheduledTime >= first }

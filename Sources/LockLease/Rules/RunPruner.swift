@@ -25,6 +25,7 @@ package struct RunPruner {
         runs += 1
         if isFailure { failures += 1 }
         let isRecentFailure = isFailure && failures <= min(Self.keptFailures, keptRuns)
-        return finishedAt < oldest || runs > keptRuns && !isRecentFailure
+        let isSurplus = runs > keptRuns && !isRecentFailure
+        return finishedAt < oldest || isSurplus
     }
 }

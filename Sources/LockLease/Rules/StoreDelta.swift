@@ -146,9 +146,9 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
             Entry(key: $0.key, value: part(after.values[$0.place]), isNew: $0.isNew)
         }
         // Nearly every call only adds entries, and can skip the search for removed keys.
-        let old = put.count { !$0.isNew }
+        let addedCount = put.count { $0.isNew }
         removed =
-            after.count == before.count + put.count - old
+            after.count == before.count + addedCount
             ? [] : before.keys.filter { after[$0] == nil }.sorted()
     }
 }

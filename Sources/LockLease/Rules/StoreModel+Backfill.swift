@@ -23,7 +23,8 @@ extension StoreModel {
         }
         recordBackfill(of: job.cursor, wanted.map(\.scheduledTime), isParallel: order.isParallel)
         if let name = order.id {
-            let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
+            var isSerial = job.cursor.flow.isSerial
+            if !isSerial, !order.isParallel { isSerial = leadsChain(job.cursor) }
             let piece = BackfillRecord(
                 id: name,
                 name: job.cursor.name,

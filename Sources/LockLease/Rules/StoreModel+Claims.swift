@@ -229,9 +229,8 @@ extension StoreModel {
             require(.history(key.job, key.scheduledTime)),
             let former = runs.values.first(where: { $0.record.key.nextAttempt == key })?.record
         else { return nil }
-        let isContinued =
-            former.state == .returned
-            || former.state == .lost && (cause.isShard || cause == .nodeLoss(of: former.id))
+        let followsLoss = cause.isShard || cause == .nodeLoss(of: former.id)
+        let isContinued = former.state == .lost ? followsLoss : former.state == .returned
         return isContinued ? former.claimedAt : nil
     }
 
@@ -386,9 +385,9 @@ extension StoreModel {
                 && other.shard == key.shard && waiting.lineage.isManual == run.lineage.isManual
         }
         for waiting in next { withdraw(waiting.pendingStart) }
-        let isNew = run.record.state.isOpen && run.record.kill == nil
-        if isNew { runs[order.run]?.record.kill = order }
-        if isNew || !next.isEmpty { countWrite(kills: isNew) }
+        let isNewOrder = run.record.state.isOpen && run.record.kill == nil
+        if isNewOrder { runs[order.run]?.record.kill = order }
+        if isNewOrder || !next.isEmpty { countWrite(kills: isNewOrder) }
         return runs[order.run]?.record
     }
 }

@@ -12,13 +12,13 @@ extension RunEnding {
         // `details`.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason else { return nil }
-        let isNewsOfNode =
+        let isLateFromNode =
             reason.codes.contains(where: takeovers.contains)
             && (details == nil || unconfirmedEnd == .nodeSilent)
             && report.ending.unconfirmedEnd != .nodeSilent
-        let isNewsOfHandler =
+        let isLateFromHandler =
             unconfirmedEnd == .handlerSilent && report.ending.unconfirmedEnd == nil
-        guard isNewsOfNode || isNewsOfHandler else { return nil }
+        guard isLateFromNode || isLateFromHandler else { return nil }
         let confirmed = Self(reason, unconfirmedEnd: report.ending.unconfirmedEnd)
         // A run that an older runner reports as lost may still be running.
         if report.kind == .unknown { return report.ending.details == nil ? nil : confirmed }
@@ -53,9 +53,8 @@ extension StoreModel {
         runs[id]?.record.ending = ending
         // A run that stays lost need not end again, unless that gives it another attempt.
         let isRetried = run.retry == nil && conclusion(of: run, report).next != nil
-        guard report.state != .lost || report.kind == .stoppedInOutage && isRetried else {
-            return nil
-        }
+        let restartsAfterOutage = report.kind == .stoppedInOutage && isRetried
+        if report.state == .lost, !restartsAfterOutage { return nil }
         if let waiting = pendingStarts(of: key.job).first(where: { $0.key == key.nextAttempt }) {
             guard waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry else { return nil }
             pending[waiting.id] = nil

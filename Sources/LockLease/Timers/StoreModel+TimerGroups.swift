@@ -54,8 +54,9 @@ extension StoreModel {
                 group: group,
                 position: TimerPosition(at: groupTurns[group] ?? now, keyHash: group.keyHash),
                 front: front,
-                due: front.waiting.prefix(room).prefix {
-                    $0.at <= now || $0.rank == GroupEntry.keptRank && !claim.keepsTurns
+                due: front.waiting.prefix(room).prefix { entry in
+                    let mustGiveUpTurn = entry.rank == GroupEntry.keptRank && !claim.keepsTurns
+                    return entry.at <= now || mustGiveUpTurn
                 }.map(\.timer)
             )
         }
@@ -128,13 +129,14 @@ extension StoreModel {
     ///
     /// A group that was served goes to the back. One that is empty needs no turn.
     mutating func endTurns(_ turns: [GroupTurn], of claim: TimerClaim, _ call: inout TimerCall) {
+        let groupLimit = claim.groupLimit ?? 0
         for turn in turns {
             let entries = turn.front.waiting
             let started = entries.count { timers[$0.timer]?.state == .running }
             let left = entries.filter { (timers[$0.timer]?.state ?? .waiting) == .waiting }
             var next: Instant?
             if let first = left.first {
-                if turn.front.running + started >= (claim.groupLimit ?? 0) {
+                if turn.front.running + started >= groupLimit {
                     next = now + Self.fullGroupDelay
                 } else if let timer = timers[first.timer], timer.groupEntry != first {
                     next = now

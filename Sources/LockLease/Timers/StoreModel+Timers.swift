@@ -78,7 +78,8 @@ extension StoreModel {
             timer?.kill(kill, cancelling: cancels)
             if let timer { save(timer, &call) }
         case .purge(let state, let through, let limit):
-            guard state.isSettled || job == nil && state != .running else { break }
+            let mayPurge = job == nil ? state != .running : state.isSettled
+            guard mayPurge else { break }
             let old = timers(of: order.job, state).prefix(limit).filter { $0.at <= through }
             for timer in old { set(nil, as: timer.id) }
             call.outcome.removed = old.count
@@ -128,7 +129,8 @@ extension StoreModel {
         guard timer != old else { return }
         var timer = timer
         // A run from before an accepted restore keeps its old epoch until it is closed.
-        if timer.state != .running || old?.state != .running { timer.epoch = call.acceptance.epoch }
+        let isStillRunning = timer.state == .running && old?.state == .running
+        if !isStillRunning { timer.epoch = call.acceptance.epoch }
         set(timer, as: timer.id)
         requestTurns(for: timer, after: old, &call)
         call.outcome.hasChanged = true

@@ -36,10 +36,11 @@ extension TimerRecord: StoreEncodable {
         writer.put(requestToken)
         writer.put(UInt64(epoch))
         let writesGroups = chainTime != nil || group != nil || next?.data.group != nil
-        let followsRefusal = writesGroups || isCancelledByOutbox
-        let hasBuilds = followsRefusal || refusal != nil || plan.build > 0 || (next?.build ?? 0) > 0
-        let hasGrace = hasBuilds || attempts.contains { $0.outageGrace > .zero }
-        let writesEndingDetails = hasGrace || attempts.contains { $0.ending.details != nil }
+        let writesOutboxFlag = writesGroups || isCancelledByOutbox
+        let writesBuilds =
+            writesOutboxFlag || refusal != nil || plan.build > 0 || (next?.build ?? 0) > 0
+        let writesGrace = writesBuilds || attempts.contains { $0.outageGrace > .zero }
+        let writesEndingDetails = writesGrace || attempts.contains { $0.ending.details != nil }
         let writesTraceContexts =
             writesEndingDetails || plan.traceContext != nil || next?.traceContext != nil
         if writesTraceContexts || !earlierRequestTokens.isEmpty {
@@ -50,14 +51,14 @@ extension TimerRecord: StoreEncodable {
             writer.put(link: next?.traceContext)
         }
         if writesEndingDetails { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
-        if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
-        if hasBuilds {
+        if writesGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
+        if writesBuilds {
             for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }
             writer.put(buildFallback.rawValue)
         }
         // No refusal has an empty reason.
-        if let refusal { writer.put(refusal) } else if followsRefusal { writer.put("") }
-        if followsRefusal { writer.put(isCancelledByOutbox) }
+        if let refusal { writer.put(refusal) } else if writesOutboxFlag { writer.put("") }
+        if writesOutboxFlag { writer.put(isCancelledByOutbox) }
         guard writesGroups else { return }
         writer.put(keepsTurn)
         for plan in [plan, next] {

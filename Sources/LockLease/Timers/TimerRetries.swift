@@ -63,6 +63,7 @@ extension LeaseStore {
             range.after = prefix
             let entries = try await ledger(in: range, limit: 10)
             guard let first = entries.first else { break }
+            // No job that sorts before the first entry has any.
             rest = rest.drop { $0 < first.key && !first.key.hasPrefix($0) }
             for entry in entries where entry.key.hasPrefix(prefix) {
                 guard let timer = try await timer(indexedBy: entry) else { continue }

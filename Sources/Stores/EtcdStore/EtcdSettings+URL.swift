@@ -75,13 +75,12 @@ extension EtcdSettings {
     private static func endpoints(_ text: Substring) throws(StoreError) -> [String] {
         var endpoints: [String] = []
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-            let isAddress = part.hasPrefix("[")
-            let host = isAddress ? part.prefix { $0 != "]" } + "]" : part.prefix { $0 != ":" }
+            let isIPv6 = part.hasPrefix("[")
+            let host = isIPv6 ? part.prefix { $0 != "]" } + "]" : part.prefix { $0 != ":" }
             let port = part.dropFirst(host.count)
-            let letters = host.utf8.allSatisfy {
-                isNameByte($0) || isAddress && ":[]".utf8.contains($0)
-            }
-            guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
+            let punctuation = isIPv6 ? ":[]" : ""
+            let isValid = host.utf8.allSatisfy { isNameByte($0) || punctuation.utf8.contains($0) }
+            guard !host.isEmpty, isValid, port.isEmpty || port.hasPrefix(":") else {
                 throw invalid("\"\(part)\" is not a valid host:port")
             }
             let number = port.isEmpty ? defaultPort : UInt16(port.dropFirst())

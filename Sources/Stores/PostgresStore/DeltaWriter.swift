@@ -398,7 +398,8 @@ struct DeltaWriter {
 
     /// Updates the store's own row, if the write is counted there.
     private mutating func putMeta() {
-        guard counter == .store || counter == .nobody && pendingStarts > 0 else { return }
+        let mustSignalStarts = counter == .nobody && pendingStarts > 0
+        guard counter == .store || mustSignalStarts else { return }
         guard delta.head.isChanged else { return add(Self.countInStore, counts) }
         add(Self.moveHead, counts + delta.head.after.parameters)
     }

@@ -78,11 +78,11 @@ extension PostgresLeaseStore {
                 reads.append(.plain(sharedListLock))
             }
         }
-        let first = reads.count
         // Read the recorded outcome after the cursors: if an earlier attempt of this request has
         // moved them, its outcome is then visible too.
         reads.append(.jobs(where: "uid=ANY($1)", [.texts(Set(items.map(\.job)))], lockMode))
         let claimant = Step(Self.claimantQuery, [.integer(session), .text(id.text), clock])
+        let claimantIndex = reads.count
         reads.append(SliceRead(step: claimant) { try $0.addClaimant($1) })
         let pendingStarts = items.compactMap(\.pendingStart).map(\.rawValue)
         if !pendingStarts.isEmpty {
@@ -92,7 +92,7 @@ extension PostgresLeaseStore {
         var slice = Slice(settings: settings)
         let results = try extend(&slice, with: reads)
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
-        let packed = results[first + 1].first?.bytes(1)
+        let packed = results[claimantIndex].first?.bytes(1)
         let areAllClaimable = items.allSatisfy { slice.model.isStillClaimable($0) }
         if packed != nil || !areAllClaimable {
             try recoverOutcomes(packed, session, id, items, &slice)

@@ -67,7 +67,8 @@ extension PostgresLeaseStore {
             do { try await Task.sleep(for: .milliseconds(pause)) } catch { return nil }
             writers.formIntersection(try eventWriters())
         }
-        if eventBlocker.map({ writers.contains($0.writer) }) != true {
+        let isSameBlocker = eventBlocker.map { writers.contains($0.writer) } ?? false
+        if !isSameBlocker {
             eventBlocker = writers.first.map { ($0, SystemClock.monotonic) }
         }
         return writers.isEmpty ? newest : nil

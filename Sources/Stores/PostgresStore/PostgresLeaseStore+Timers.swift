@@ -207,9 +207,10 @@ extension SliceRead {
             let timers = try rows.all("a timer") { $0.timer() }
             var cut: Set<UID> = []
             slice.timerRows.reserveCapacity(slice.timerRows.count + timers.count)
-            for (timer, row) in zip(timers, rows.map { ($0.integer(3) == 1, $0.text(4)) }) {
-                slice.timerRows[timer.id] = row.1
-                if row.0 { cut.insert(timer.id.job) }
+            let extras = rows.map { (isCut: $0.integer(3) == 1, location: $0.text(4)) }
+            for (timer, row) in zip(timers, extras) {
+                slice.timerRows[timer.id] = row.location
+                if row.isCut { cut.insert(timer.id.job) }
             }
             let byJob = orders.count == 1 ? nil : Dictionary(grouping: timers, by: \.id.job)
             for order in orders {

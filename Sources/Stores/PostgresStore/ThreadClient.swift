@@ -212,11 +212,11 @@ final class ThreadClient {
     }
 
     private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
-        let emergency = ContinuousClock.now + ConnectionPool.urgentWait
+        let spareCheckEnd = ContinuousClock.now + ConnectionPool.urgentWait
         do throws(StoreError) {
             borrowed = try shared.pool.borrow(priority, until: deadline) { () throws(StoreError) in
                 let connection = try shared.connect(until: deadline)
-                if priority != .urgent || .now < emergency {
+                if priority != .urgent || .now < spareCheckEnd {
                     try shared.requireSpareConnections(beside: connection, until: deadline)
                 }
                 return connection

@@ -27,9 +27,9 @@ final class ThreadPool<Element: Sendable>: Sendable {
         entries.withLock { entries in
             let own = entries.indices.filter { entries[$0].groups.contains(group) }
             let leastBusy = own.min { entries[$0].groups.count < entries[$1].groups.count }
-            var threadIndex =
-                (own.count < width ? nil : leastBusy)
-                ?? entries.firstIndex { $0.groups.isEmpty } ?? entries.count
+            // A group that has all its threads reuses one; otherwise it takes an idle or new one.
+            let reused = own.count < width ? nil : leastBusy
+            var threadIndex = reused ?? entries.firstIndex { $0.groups.isEmpty } ?? entries.count
             if threadIndex == limit {
                 threadIndex =
                     entries.indices.min { entries[$0].groups.count < entries[$1].groups.count }

@@ -82,6 +82,7 @@ extension StoreFile: MoveSource {
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
         let (table, columns, order) = kind.query
         let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"
+        // The array tells an invalid row from the end of the rows.
         let found = try withStoreErrors { try connection.next(sql) { [$0.decoded(by: kind.item)] } }
         guard let found else { return nil }
         if let item = found[0] { return item }

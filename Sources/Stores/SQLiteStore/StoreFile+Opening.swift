@@ -33,9 +33,8 @@ extension StoreFile {
             }
         }
         let size = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size"
-        if try (file.integer(size) ?? 0) <= settings.checkedBytes {
-            try file.checkPages()
-        }
+        let bytes = try file.integer(size) ?? 0
+        if bytes <= settings.checkedBytes { try file.checkPages() }
         return file
     }
 
@@ -93,7 +92,8 @@ extension StoreFile {
                 """
             )
         }
-        guard isStore || schemaChanges == 0 && application == 0 else {
+        let isBlank = schemaChanges == 0 && application == 0
+        guard isStore || isBlank else {
             throw .incompatible("\(path) is a database, but not a Rota store. Use another file")
         }
     }

@@ -69,7 +69,8 @@ extension GossipDriver {
 
     /// Whether a stream may carry data to or from `address`; `sender` is who has spoken on it.
     func admitsStream(with address: SocketAddress, from sender: Sender? = nil) async -> Bool {
-        if proof == nil || sender == nil && isProven(.address(address)) { return true }
+        guard proof != nil else { return true }
+        if sender == nil, isProven(.address(address)) { return true }
         return await provenEpoch(at: address, sender?.name, sender?.position) != nil
     }
 
@@ -87,6 +88,7 @@ extension GossipDriver {
         for pause in [.zero] + Self.proofPauses where finding == .unproven {
             if pause > .zero, await !Task.pause(for: pause) { return nil }
             if shown == nil { shown = await askPosition(of: address) }
+            // Taking the position clears it, so that the next round asks the peer again.
             guard let position = shown.take() else { return nil }
             let peer = PeerEvidence(address: address.description, name: name, position: position)
             do {

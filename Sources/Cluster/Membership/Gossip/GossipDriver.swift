@@ -47,7 +47,7 @@ package actor GossipDriver {
     }
 
     /// The most socket reads per wake-up, so that a flood of packets cannot starve the timers.
-    static let callsPerTurn = 4
+    static let readsPerTurn = 4
     /// The most new commits that are pushed to peers; more are only announced.
     static let relayLimit = 16
     static let savePeriod = Duration.seconds(5)
@@ -91,8 +91,8 @@ package actor GossipDriver {
     private var warningLimiter = WarningLimiter()
     /// The numeric addresses of known members; replies to others are no larger than their requests.
     private var memberAddresses: Set<SocketAddress> = []
-    /// The source and size of the packet being handled, if any.
-    private var currentSource: (address: SocketAddress, bytes: Int)?
+    /// While a non-member's packet is handled: its source, and the bytes left for replies to it.
+    private var nonMemberSource: (address: SocketAddress, bytes: Int)?
 
     // The state that other threads use.
 
@@ -385,7 +385,7 @@ package actor GossipDriver {
 
     /// Reads pending packets, and handles members' packets as one event to batch the replies.
     private func receivePackets() {
-        for _ in 0..<Self.callsPerTurn {
+        for _ in 0..<Self.readsPerTurn {
             guard let datagrams else { return }
             switch buffer.receive(from: datagrams) {
             case .nothing: return
@@ -452,8 +452,8 @@ package actor GossipDriver {
             return received.append(ReceivedPacket(filtered.frames, from: peer))
         }
         handlePackets(&received)
-        currentSource = (packet.source, packet.size)
-        defer { currentSource = nil }
+        nonMemberSource = (packet.source, packet.size)
+        defer { nonMemberSource = nil }
         handle(.packet(filtered.frames, from: peer))
     }
 
@@ -493,7 +493,7 @@ package actor GossipDriver {
             if memberAddresses.contains(address) {
                 outgoing.add(frames, to: address) { cipher.encrypt(PacketCodec.encode($0)) }
             } else if let plain = encode(frames, toNonMember: address) {
-                if currentSource?.address == address || isProven(.address(address)) {
+                if nonMemberSource?.address == address || isProven(.address(address)) {
                     outgoing.add(encrypted: cipher.encrypt(plain), to: address)
                 } else {
                     let packet = PostponedPacket.outgoing(plain, to: address)
@@ -507,15 +507,15 @@ package actor GossipDriver {
     private func encode(_ frames: [Frame], toNonMember address: SocketAddress) -> [UInt8]? {
         var frames = frames
         var budget = PacketCipher.overhead + PacketFilter.pingLength
-        if let currentSource, currentSource.address == address {
-            budget = currentSource.bytes
+        if let nonMemberSource, nonMemberSource.address == address {
+            budget = nonMemberSource.bytes
             frames = PacketFilter.limitedReply(frames, fitting: budget)
             guard !frames.isEmpty else { return nil }
         }
         let limit = budget - PacketCipher.overhead
         let plain = PacketFilter.paddedIfPing(PacketCodec.encode(frames), of: frames, upTo: limit)
-        if currentSource?.address == address {
-            currentSource?.bytes -= PacketCipher.overhead + plain.count
+        if nonMemberSource?.address == address {
+            nonMemberSource?.bytes -= PacketCipher.overhead + plain.count
         }
         return plain
     }

@@ -111,12 +111,12 @@ package struct GossipSettings: Sendable {
         for seed in seeds where SocketAddress.split(seed) == nil {
             errors.append("seed: '\(seed)' is not host:port")
         }
-        let isHidden = (advertise.flatMap { SocketAddress($0) } ?? bind).isLoopback
-        let far = seeds.first { SocketAddress($0)?.isLoopback == false }
-        if isHidden, let far {
+        let isLoopbackOnly = (advertise.flatMap { SocketAddress($0) } ?? bind).isLoopback
+        let remoteSeed = seeds.first { SocketAddress($0)?.isLoopback == false }
+        if isLoopbackOnly, let remoteSeed {
             errors.append(
                 "gossip address: only this machine can reach \(advertise ?? bindAddress), but "
-                    + "\(far) is another machine. Listen on an address that it can reach"
+                    + "\(remoteSeed) is another machine. Listen on an address that it can reach"
             )
         }
         return errors
@@ -128,9 +128,9 @@ package struct GossipSettings: Sendable {
                 "advertised address: '\(text)' is not an address that other members can connect to"
             ]
         }
-        guard address.isLoopback || address.isLinkLocal, !bind.isLoopback, !bind.isLinkLocal else {
-            return []
-        }
+        let advertisesLocal = address.isLoopback || address.isLinkLocal
+        let bindsLocal = bind.isLoopback || bind.isLinkLocal
+        guard advertisesLocal, !bindsLocal else { return [] }
         return [
             "advertised address: '\(text)' is a loopback or link-local address. Use one that other "
                 + "members can reach"

@@ -38,15 +38,16 @@ struct ProvenPeers {
 
     /// Whether `peer` is proven, and has not accepted a restored store since, as `position` shows.
     func contains(_ peer: Peer, at position: Position? = nil) -> Bool {
-        epochs[peer].map { $0 >= (position?.revision.epoch ?? 0) } ?? false
+        guard let provenEpoch = epochs[peer] else { return false }
+        let shownEpoch = position?.revision.epoch ?? 0
+        return provenEpoch >= shownEpoch
     }
 
     /// Keeps `packet` until `peer` is judged, and returns whether a check has to begin.
     mutating func postpone(_ packet: PostponedPacket, for peer: Peer) -> Bool {
         let count = waiting[peer]?.count ?? 0
-        guard count < Self.waitingLimit, count > 0 || waiting.count < Self.limit else {
-            return false
-        }
+        let mayCheck = count > 0 || waiting.count < Self.limit
+        guard count < Self.waitingLimit, mayCheck else { return false }
         waiting[peer, default: []].append(packet)
         return count == 0
     }

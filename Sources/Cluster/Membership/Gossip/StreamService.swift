@@ -33,8 +33,7 @@ actor StreamService {
     private let name: NodeName
     /// The deadline of each open stream, by ticket.
     var open: [UInt64: Readiness] = [:]
-    /// How many tickets have been issued; it never decreases.
-    private var openCount: UInt64 = 0
+    private var lastTicket: UInt64 = 0
     /// How many snapshots are being sent right now.
     private var snapshotsServed = 0
 
@@ -84,9 +83,9 @@ actor StreamService {
         let (ticket, readiness) = begin(Self.connectionTimeout)
         defer { open[ticket] = nil }
         // Disconnect a client that does not send a valid request soon.
-        let (greeting, hello) = begin(Self.timeout)
-        defer { open[greeting] = nil }
-        var pipe = try await StreamPipe.accept(socket, keys: keys, readiness: hello)
+        let (handshakeTicket, handshake) = begin(Self.timeout)
+        defer { open[handshakeTicket] = nil }
+        var pipe = try await StreamPipe.accept(socket, keys: keys, readiness: handshake)
         while true {
             let query: [UInt8]
             do throws(GossipStreamError) {
@@ -176,7 +175,7 @@ actor StreamService {
         }
         snapshotsServed += 1
         defer { snapshotsServed -= 1 }
-        if let base, let horizon = await historyStart(base) {
+        if let base, let horizon = await horizon(ifLacking: base) {
             return try await pipe.send(reply: .compacted(oldest: horizon))
         }
         do {
@@ -199,7 +198,7 @@ actor StreamService {
     }
 
     /// The revision from which this replica has changes, or `nil` if it has all after `base`.
-    private func historyStart(_ base: Position) async -> Revision? {
+    private func horizon(ifLacking base: Position) async -> Revision? {
         let have = await list.position()
         if have == base { return nil }
         do throws(ReplicaError) {
@@ -224,9 +223,9 @@ actor StreamService {
 
     /// Registers a stream in `open` with a deadline; the caller removes its ticket afterwards.
     func begin(_ timeout: Duration) -> (ticket: UInt64, readiness: Readiness) {
-        openCount += 1
+        lastTicket += 1
         let readiness = self.makeReadiness(timeout)
-        open[openCount] = readiness
-        return (openCount, readiness)
+        open[lastTicket] = readiness
+        return (lastTicket, readiness)
     }
 }

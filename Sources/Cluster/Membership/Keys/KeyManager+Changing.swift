@@ -48,8 +48,8 @@ extension KeyManager {
     ) async throws(KeyChangeError) -> KeyRing {
         try await replaceRing(forgetting: forgetting, audit: audit) {
             ring,
-            given throws(KeyRingError) in
-            forgetting.isDisjoint(with: given)
+            holders throws(KeyRingError) in
+            forgetting.isDisjoint(with: holders)
                 ? try ring.adding(key, at: now, by: author).ring
                 : try ring.replacingWaiting(with: key, at: now, by: author).ring
         }
@@ -77,9 +77,11 @@ extension KeyManager {
         _ change: (KeyRing, Set<NodeName>) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
-            let (ring, record, given) = try await storeRing()
+            let (ring, record, holders) = try await storeRing()
             let next: KeyRing
-            do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }
+            do throws(KeyRingError) { next = try change(ring, holders) } catch {
+                throw .ring(error)
+            }
             if next == ring, forgetting.isEmpty { return ring }
             do throws(StoreError) {
                 try await reencrypt(from: ring, to: next)

@@ -73,7 +73,9 @@ package struct ProxySettings: Sendable {
         guard let (_, host, length) = text.wholeMatch(of: #/(.+)/([0-9]{1,3})/#)?.output else {
             return text == "*" || TLSSettings.isHost(text)
         }
+        guard let prefixBits = Int(length) else { return false }
+        let addressBits = host.contains(":") ? 128 : 32
         return SocketAddress(SocketAddress.join(String(host), 0)) != nil
-            && (Int(length) ?? .max) <= (host.contains(":") ? 128 : 32)
+            && prefixBits <= addressBits
     }
 }

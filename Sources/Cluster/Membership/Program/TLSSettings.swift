@@ -62,7 +62,8 @@ package struct TLSSettings: Sendable {
             throw MemberError("--tls-key needs --tls-certificate. Give both, or neither")
         case (nil, nil): break
         }
-        guard authorityFile != nil || (ownFiles != nil && authorityKeyFile == nil) else {
+        let needsAuthority = ownFiles == nil || authorityKeyFile != nil
+        if needsAuthority, authorityFile == nil {
             throw MemberError(
                 "--\(given.name) needs --tls-authority. Give the certificate authority's file"
             )

@@ -43,8 +43,8 @@ final class EtcdGateway: Sendable {
         self.settings = settings
         self.callTimeout = callTimeout
         client = HTTPClient()
-        let seed = Int(SecureRandom.seed() % UInt64(max(1, settings.endpoints.count)))
-        state = Mutex(State(endpoints: EndpointSelector(settings.endpoints, first: seed)))
+        let first = Int(SecureRandom.seed() % UInt64(max(1, settings.endpoints.count)))
+        state = Mutex(State(endpoints: EndpointSelector(settings.endpoints, first: first)))
     }
 
     /// This machine's time, but no later than etcd's can be, judging by its `Date` headers.

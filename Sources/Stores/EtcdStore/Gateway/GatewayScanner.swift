@@ -77,10 +77,10 @@ struct GatewayScanner {
         let start = position
         var value: UInt64 = 0
         while position < bytes.count, bytes[position] &- UInt8(ascii: "0") < 10 {
-            let (product, isLarge) = value.multipliedReportingOverflow(by: 10)
+            let (product, productOverflows) = value.multipliedReportingOverflow(by: 10)
             let digit = UInt64(bytes[position] - UInt8(ascii: "0"))
-            let (sum, isLarger) = product.addingReportingOverflow(digit)
-            guard !isLarge, !isLarger else { throw parseError("a 64-bit number") }
+            let (sum, sumOverflows) = product.addingReportingOverflow(digit)
+            guard !productOverflows, !sumOverflows else { throw parseError("a 64-bit number") }
             value = sum
             position += 1
         }

@@ -24,13 +24,14 @@ struct ClaimBatches {
         var runs = 0
         let total = Set(items.map(\.job)).count
         // Jobs with a chain, shards or a pool need more conditions, and may share a pool.
-        let most = items.contains { $0.snapshot != nil } ? Self.jobs * 2 / 3 : Self.jobs
+        let hasFlows = items.contains { $0.snapshot != nil }
+        let most = hasFlows ? Self.jobs * 2 / 3 : Self.jobs
         let batches = max(1, (total + most - 1) / most)
-        let share = (total + batches - 1) / batches
+        let jobsPerBatch = (total + batches - 1) / batches
         for (index, item) in items.enumerated() {
             let more = item.runIDs.count + 1
-            let isNew = !jobs.contains(item.job)
-            if index > start, jobs.count + (isNew ? 1 : 0) > share || runs + more > Self.runs {
+            let jobsWithItem = jobs.count + (jobs.contains(item.job) ? 0 : 1)
+            if index > start, jobsWithItem > jobsPerBatch || runs + more > Self.runs {
                 ranges.append(start..<index)
                 (start, jobs, runs) = (index, [], 0)
             }
@@ -40,8 +41,8 @@ struct ClaimBatches {
         // An empty claim still checks that the session is alive.
         ranges.append(start..<items.count)
         self.ranges = ranges
-        let each = ranges.map { Set(items[$0].map(\.job)).count }
-        shareJobs = each.reduce(0, +) > total || most < Self.jobs
+        let jobCounts = ranges.map { Set(items[$0].map(\.job)).count }
+        shareJobs = jobCounts.reduce(0, +) > total || hasFlows
     }
 }
 

@@ -93,7 +93,7 @@ extension EtcdLeaseStore {
                 let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
                 // Cached data may be stale. That is safe for a win, which the write verifies, but
                 // not for advancing the change counters that nodes poll.
-                guard !isCached || winsAll && !slice.movesPulses(model) else {
+                if isCached, !winsAll || slice.movesPulses(model) {
                     isCached = false
                     continue
                 }
@@ -142,21 +142,20 @@ extension EtcdLeaseStore {
         let delta = StoreDelta(from: slice.model, to: model)
         var jobs = slice.jobWrites(delta, to: model)
         let calendars = slice.calendars(of: jobs.map(\.job), in: attempt)
-        let form = ClaimLayout(jobs.count)
+        let layout = ClaimLayout(jobs.count)
         // An all-or-nothing claim with runs needs no deduplication record, since the runs show its
         // outcome. But an earlier attempt's record must be replaced: it may hold fencing tokens
         // that were never granted.
         let isRecoverable =
-            form == .flat && !attempt.hasWritten
+            layout == .flat && !attempt.hasWritten
             && dedupKeys.allSatisfy { slice.revisions[$0, default: 0] == 0 }
             && StoreModel.RequestOutcome.claim(decided).isRecoverableFromRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.liveSession(attempt.session))])
         if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions
-        if !slice.isInFlow,
+        let widthWithCalendars =
             calendars.all.count + slice.storedJobs.count + Self.jobWidth + Self.sharedWidth
-                <= EtcdTransaction.width
-        {
+        if !slice.isInFlow, widthWithCalendars <= EtcdTransaction.width {
             // Jobs usually share a calendar, so check it once; an edit then retries all of them.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
         } else {
@@ -178,19 +177,20 @@ extension EtcdLeaseStore {
             return attempt.settle(decided) { !lost.contains($0.job) }
         }
         shared += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
-        if form != .flat, let now = model.events.last?.at {
+        if layout != .flat, let now = model.events.last?.at {
             let claims = ClaimsValue(replacingEventsOf: &jobs, at: now)
             shared.append(.put(keys.claimEvents, claims.bytes))
         }
-        form.fill(&transaction, with: jobs, shared) { slice.isLost($0) }
+        layout.fill(&transaction, with: jobs, shared) { slice.isLost($0) }
         let response = try await send(transaction, movingPulsesOf: slice, to: model)
         guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
             return
         }
         let revision = response.header.revision ?? 0
-        let lost = cache.remember(jobs, form.steps(of: response, after: shared.count), at: revision)
-        if lost.count < jobs.count || form == .unguarded { attempt.hasWritten = true }
+        let jobSteps = layout.steps(of: response, after: shared.count)
+        let lost = cache.remember(jobs, jobSteps, at: revision)
+        if lost.count < jobs.count || layout == .unguarded { attempt.hasWritten = true }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
 

@@ -57,11 +57,12 @@ extension EtcdLeaseStore {
                 isCached = false
                 // Cached data may be stale, so rely on it only for outcomes that the write
                 // verifies.
-                guard cached == nil || endsAll && !slice.movesPulses(model) else { continue }
+                if cached != nil, !endsAll || slice.movesPulses(model) { continue }
                 let failed = try await write(slice, model, .eachJob, in: &turn)
                 for (index, outcome) in zip(open, decided) {
                     let job = slice.model.runs[completions[index].run]?.record.key.job
-                    guard let failed, job.map({ !failed.contains($0) }) ?? true else { continue }
+                    guard let failed else { continue }
+                    if let job, failed.contains(job) { continue }
                     outcomes[index] = outcome
                 }
                 if outcomes.contains(where: { $0 == nil }) { try await wait(for: &turn) }
@@ -268,6 +269,7 @@ extension EtcdLeaseStore {
                     batch = try Self.smaller(than: batch, after: error)
                     continue
                 }
+                // `failed` is `nil` if nothing was written, and empty if everything was.
                 if failed != nil { isOurs = true }
                 if failed != [] { try await wait(for: &turn) }
             }

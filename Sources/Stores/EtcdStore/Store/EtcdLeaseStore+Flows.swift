@@ -58,9 +58,9 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Bool {
         var (slice, model) = (slice, model)
         try await post(writes, &slice, &model)
-        let isNew = request?.keys.map(slice.unchanged) ?? []
+        let unrecorded = request?.keys.map(slice.unchanged) ?? []
         let record = request.map { [KeyOperation.put($0.keys[0], $0.outcome.bytes)] } ?? []
-        let failed = try await write(slice, model, .whole, if: isNew, with: record, in: &turn)
+        let failed = try await write(slice, model, .whole, if: unrecorded, with: record, in: &turn)
         if failed != [] { try await wait(for: &turn) }
         return failed == []
     }
@@ -97,13 +97,15 @@ extension EtcdLeaseStore {
         let names = facts.ledgerKeys
         let jobs = facts.jobs(besides: slice.model)
         let works = facts.jobsWithWork
-        let pasts = Dictionary(grouping: facts.historyKeys, by: \.job).sorted { $0.key < $1.key }
+        let histories = Dictionary(grouping: facts.historyKeys, by: \.job).sorted {
+            $0.key < $1.key
+        }
         var ranges = slice.isInFlow ? [] : [reservationRange]
         ranges += names.map { .one(keys.ledger($0)) }
         ranges += jobs.map { .all(under: keys.job($0)) }
         let starts: [KeyRange] = hasStarts ? [] : works.map { .all(under: keys.waiting(of: $0)) }
         ranges += starts
-        ranges += pasts.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
+        ranges += histories.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
         var responses = try await read(ranges, at: slice.revision).responses[...]
         func next(_ count: Int) -> [RangeResponse] {
             defer { responses = responses.dropFirst(count) }
@@ -115,7 +117,7 @@ extension EtcdLeaseStore {
         for entry in next(starts.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
         var runs: [RunID] = []
         for job in works { runs += try await openRuns(of: job, in: slice) }
-        for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
+        for ((job, wanted), page) in zip(histories, next(histories.count)) {
             let times = Set(wanted.map(\.scheduledTime))
             runs += try await closedRuns(of: job, for: times, from: page, at: slice.revision)
         }

@@ -22,6 +22,7 @@ extension EtcdLeaseStore {
             written: stored.entries.first?.modified ?? 0
         )
         if !update.state.isComplete, await !hasSpaceForIndex() { return }
+        // Saving the state yields the revision through which this update reads changes.
         try await write([], in: &update)
         let revision = update.written
         if let changes = try await runChanges(since: update.state, through: revision) {

@@ -139,9 +139,10 @@ extension EtcdLeaseStore {
                 let earliest = RunID.first(at: max(.epoch, oldest.time - .seconds(60)))
                 if id.text < earliest, summary.finishedAt < oldest.time { return false }
             }
-            if exchange(&isFirstPage, with: false), entries.count == size {
+            if isFirstPage, entries.count == size {
                 indexed = try await indexedRuns(byScheduledTimeOf: job, filter, limit)
             }
+            isFirstPage = false
             return indexed == nil
         }
         if let indexed { return indexed }

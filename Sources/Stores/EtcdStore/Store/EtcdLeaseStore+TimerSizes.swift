@@ -84,7 +84,8 @@ struct LargeTimerSpace {
 extension EtcdLeaseStore {
     /// Returns `order` without capacity for new timers if it sets a large one that has no space.
     func limitingSpace(of order: TimerOrder) async throws(StoreError) -> TimerOrder {
-        guard case let bytes = order.largeBytes, bytes > 0,
+        let bytes = order.largeBytes
+        guard bytes > 0,
             case .change(let changes, let revision, _) = order.action
         else { return order }
         try await refreshSpace()
@@ -96,7 +97,8 @@ extension EtcdLeaseStore {
     /// Throws unless there is space for the large timers that a restore or a move adds to `before`.
     func requireSpace(from before: StoreModel, to after: StoreModel) async throws(StoreError) {
         let added = after.timers.values.filter { $0.isLarge && before.timers[$0.id] == nil }
-        guard case let bytes = added.reduce(0, { $0 + $1.dataBytes }), bytes > 0 else { return }
+        let bytes = added.reduce(0) { $0 + $1.dataBytes }
+        guard bytes > 0 else { return }
         // The estimate also counts writes that have failed, so only a new measurement refuses.
         for isForced in [false, true] {
             try await refreshSpace(isForced: isForced)

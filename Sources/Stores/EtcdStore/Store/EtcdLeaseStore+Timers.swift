@@ -66,9 +66,15 @@ extension EtcdLeaseStore {
                 }
                 do throws(StoreError) {
                     let steps = steps(from: slice.model, to: model, of: order.job)
-                    if try await write(slice, model, .whole, if: conditions, with: steps, in: &turn)
-                        == []
-                    {
+                    let conflicts = try await write(
+                        slice,
+                        model,
+                        .whole,
+                        if: conditions,
+                        with: steps,
+                        in: &turn
+                    )
+                    if conflicts == [] {
                         if outcome.removed > 0 { try await unlistJob(ifEmpty: order.job) }
                         return outcome
                     }
@@ -196,7 +202,8 @@ extension EtcdLeaseStore {
             {
                 steps.append(.put(new, size))
             }
-            if case let size = timer?.largeValue, size != before.timers[id]?.largeValue {
+            let size = timer?.largeValue
+            if size != before.timers[id]?.largeValue {
                 let key = keys.largeTimer(id)
                 steps.append(size.map { .put(key, $0) } ?? .delete(key))
             }
