@@ -11,6 +11,7 @@ import Vocabulary
             seed: "a",
             jitter: jitter
         )
+        // These are minutes; 60 and 120 are times of both schedules.
         let fires = [60, 75, 80, 90, 100, 105, 120].map {
             Instant(unixSeconds: $0 * 60).advanced(by: list.delay)
         }

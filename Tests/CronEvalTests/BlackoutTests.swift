@@ -23,7 +23,8 @@ import Vocabulary
         )
     }
 
-    private func texts(
+    /// Returns the fires in `[from, before)`, and expects the same backwards and by count.
+    private func fireTimes(
         _ schedule: Schedule,
         _ from: String,
         _ before: String
@@ -46,7 +47,7 @@ import Vocabulary
             without: "2026-03-01T03:00..2026-03-01T06:00"
         )
         #expect(
-            try texts(hourly, "2026-03-01T01:00:00Z", "2026-03-01T08:00:00Z")
+            try fireTimes(hourly, "2026-03-01T01:00:00Z", "2026-03-01T08:00:00Z")
                 == [
                     "2026-03-01T01:00:00Z", "2026-03-01T02:00:00Z", "2026-03-01T06:00:00Z",
                     "2026-03-01T07:00:00Z",
@@ -65,7 +66,7 @@ import Vocabulary
             without: "2024-11-02T22:00..2024-11-03T03:00"
         )
         #expect(
-            try texts(autumn, "2024-11-03T01:00:00Z", "2024-11-03T09:00:00Z")
+            try fireTimes(autumn, "2024-11-03T01:00:00Z", "2024-11-03T09:00:00Z")
                 == ["2024-11-03T01:00:00Z", "2024-11-03T08:00:00Z"]
         )
         let spring = try schedule(
@@ -74,7 +75,7 @@ import Vocabulary
             without: "2024-03-09T22:00..2024-03-10T03:00"
         )
         #expect(
-            try texts(spring, "2024-03-10T02:00:00Z", "2024-03-10T08:00:00Z")
+            try fireTimes(spring, "2024-03-10T02:00:00Z", "2024-03-10T08:00:00Z")
                 == ["2024-03-10T02:00:00Z", "2024-03-10T07:00:00Z"]
         )
     }
@@ -88,7 +89,7 @@ import Vocabulary
             for zone in ["America/New_York", "Asia/Tokyo", "UTC"] {
                 let hourly = try schedule("0 * * * *", zone: zone, without: period)
                 #expect(
-                    try texts(hourly, "2024-11-03T04:00:00Z", "2024-11-03T09:00:00Z")
+                    try fireTimes(hourly, "2024-11-03T04:00:00Z", "2024-11-03T09:00:00Z")
                         == ["2024-11-03T04:00:00Z", "2024-11-03T08:00:00Z"],
                     "\(period) \(zone)"
                 )
@@ -100,13 +101,13 @@ import Vocabulary
         let swallowed = "2024-03-10T02:00..2024-03-10T03:00"
         let hourly = try schedule("0 * * * *", zone: "America/New_York", without: swallowed)
         #expect(
-            try texts(hourly, "2024-03-10T06:00:00Z", "2024-03-10T09:00:00Z").count == 3
+            try fireTimes(hourly, "2024-03-10T06:00:00Z", "2024-03-10T09:00:00Z").count == 3
         )
         // One that begins in what is skipped begins with the first minute there is.
         let late = "2024-03-10T02:30..2024-03-10T04:00"
         let quarters = try schedule("*/30 * * * *", zone: "America/New_York", without: late)
         #expect(
-            try texts(quarters, "2024-03-10T06:30:00Z", "2024-03-10T08:30:00Z")
+            try fireTimes(quarters, "2024-03-10T06:30:00Z", "2024-03-10T08:30:00Z")
                 == ["2024-03-10T06:30:00Z", "2024-03-10T08:00:00Z"]
         )
     }
@@ -121,7 +122,7 @@ import Vocabulary
             "2026-03-01T03:00..2026-03-01T04:00"
         )
         #expect(
-            try texts(hourly, "2026-03-01T01:00:00Z", "2026-03-01T10:00:00Z")
+            try fireTimes(hourly, "2026-03-01T01:00:00Z", "2026-03-01T10:00:00Z")
                 == ["2026-03-01T01:00:00Z", "2026-03-01T08:00:00Z", "2026-03-01T09:00:00Z"]
         )
     }
@@ -136,7 +137,7 @@ import Vocabulary
             jitter: .seconds(600)
         )
         #expect(
-            try texts(jittered, "2026-03-01T00:00:00Z", "2026-03-02T00:00:00Z")
+            try fireTimes(jittered, "2026-03-01T00:00:00Z", "2026-03-02T00:00:00Z")
                 == ["2026-03-01T02:00:16.445Z", "2026-03-01T06:00:16.445Z"]
         )
     }
@@ -151,7 +152,7 @@ import Vocabulary
             in: systemZones,
             calendar: CalendarRule(only: only)
         )
-        #expect(try texts(daily, "2026-03-01T00:00:00Z", "2026-03-04T00:00:00Z").count == 3)
+        #expect(try fireTimes(daily, "2026-03-01T00:00:00Z", "2026-03-04T00:00:00Z").count == 3)
     }
 
     @Test func `both ends of a blackout use the same time zone`() {

@@ -111,7 +111,7 @@ import Vocabulary
         }
     }
 
-    /// At a fifth of the days, for each is looked up in a list.
+    /// Compares searches and counts at every fifth day only, since the reference is slow.
     private func compare(_ set: DaySet, _ numbers: Set<Int64>, in window: Range<Int64>) {
         let sorted = numbers.sorted()
         // Checked together, because separate expectations would take most of the time.
@@ -148,10 +148,12 @@ import Vocabulary
         let may = try DayCalendar(included: [CalendarDays(parsing: "2026-05-01..2026-06-15")]).days
         var rest = spring
         rest.subtract(may)
+        // March and April are left, among the 84,006 days from 1970 to 2199.
         #expect(rest.count(in: 0..<84_006) == 61)
         #expect(try !rest.contains(date("2026-05-01")) && rest.contains(date("2026-04-30")))
         rest.subtract(spring)
         #expect(rest == DaySet())
+        // The set of all days also has the 365 of 1969.
         #expect(DaySet.all.count(in: -1_000..<90_000) == 84_371)
         #expect(DaySet(weekdays: 0b111_1111) == .all)
     }

@@ -11,6 +11,7 @@ import Vocabulary
         /// `(after, through]` in UTC.
         let after: String
         let through: String
+        /// Each is a local date and time, followed by the zone's offset from UTC in hours.
         let fires: [String]
 
         var testDescription: String { "\(zone) \(text)" }

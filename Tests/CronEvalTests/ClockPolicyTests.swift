@@ -11,7 +11,9 @@ import Vocabulary
         /// `[from, before)` in UTC.
         let from: String
         let before: String
-        /// What fires under which policies; words left out follow from the text.
+        /// The fires under each policy, as local date, time and offset from UTC in hours.
+        ///
+        /// A policy has a word for gaps, for overlaps or for both; the rest is the default.
         let fires: [(policy: String, fires: [String])]
 
         var testDescription: String { "\(zone) \(text) \(from)" }

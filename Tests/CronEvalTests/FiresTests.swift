@@ -56,6 +56,7 @@ import Vocabulary
         let schedule = try Schedule("@every 100ms")
         let fires = schedule.fires(after: .epoch)
         #expect(fires.prefix(3).map(\.unixMilliseconds) == [100, 200, 300])
+        // The years 1970 to 2199 have 84,006 days, with 864,000 fires each.
         #expect(fires.count == 84_006 * 864_000 - 1)
         #expect(fires.last == Instant(unixMilliseconds: 84_006 * 86_400_000 - 100))
     }
@@ -92,6 +93,7 @@ import Vocabulary
         let some = try Schedule("0 */2 9-17 * 3-10 MON-FRI", zone: "America/New_York")
         let listed = try some.fires(in: years(2024, 2024)).reduce(0) { count, _ in count + 1 }
         #expect(try some.count(in: years(2024, 2024)) == listed)
+        // That is 175 weekdays from March to October, with 9 hours of 30 fires.
         #expect(listed == 175 * 9 * 30)
     }
 }

@@ -18,18 +18,18 @@ import Vocabulary
 
     @Test func `give the same schedule if and only if their values are equal`() throws {
         for text in texts {
-            let dials = try #require(try HashTerms(of: text))
-            let count = try #require(dials.count)
+            let terms = try #require(try HashTerms(of: text))
+            let count = try #require(terms.count)
             var known: [UInt64: Schedule] = [:]
             var distinct: [Schedule] = []
             for number in 0..<600 {
                 let seed = "job-\(number)"
-                let setting = dials.variant(after: hash(seed))
-                #expect(setting < count, "\(text)")
+                let variant = terms.variant(after: hash(seed))
+                #expect(variant < count, "\(text)")
                 let schedule = try Schedule(parsing: text, in: zones, seed: seed)
-                #expect(known[setting] ?? schedule == schedule, "\(text), \(seed)")
-                if known[setting] == nil, !distinct.contains(schedule) { distinct.append(schedule) }
-                known[setting] = schedule
+                if let earlier = known[variant] { #expect(earlier == schedule, "\(text), \(seed)") }
+                if known[variant] == nil, !distinct.contains(schedule) { distinct.append(schedule) }
+                known[variant] = schedule
             }
             #expect(distinct.count > 1, "\(text)")
         }
@@ -44,9 +44,10 @@ import Vocabulary
     }
 
     @Test func `too many combinations to count are reported as such`() throws {
-        let fields = (2...60).map { "H/\($0)" }.joined(separator: ",")
-        let dials = try #require(try HashTerms(of: "\(fields) \(fields) * * *".prefixed))
-        #expect(dials.count == nil)
+        let minutes = (2...60).map { "H/\($0)" }.joined(separator: ",")
+        let hours = (2...23).map { "H/\($0)" }.joined(separator: ",")
+        let terms = try #require(try HashTerms(of: "\(minutes) \(hours) * * *"))
+        #expect(terms.count == nil)
     }
 
     @Test func `a delay that is applied later equals the jitter at parse time`() throws {
@@ -59,14 +60,5 @@ import Vocabulary
                 #expect(plain.delayed(upTo: jitter, seed: seed) == read, "\(text), \(seed)")
             }
         }
-    }
-}
-
-extension String {
-    /// Hours have fewer steps than minutes.
-    fileprivate var prefixed: String {
-        let words = split(separator: " ").map(String.init)
-        let hours = (2...23).map { "H/\($0)" }.joined(separator: ",")
-        return ([words[0], hours] + words[2...]).joined(separator: " ")
     }
 }

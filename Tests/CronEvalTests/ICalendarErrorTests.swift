@@ -108,7 +108,7 @@ import Vocabulary
             }
             return bytes
         }
-        // The three events together have 100,000 days and what `rest` is more than 1.
+        // The three events together have 99,999 + `rest` days, and the limit is 100,000.
         func days(_ rest: Int) -> [UInt8] {
             ICalendarText.bytes(
                 event("DTSTART:19700101\nRRULE:FREQ=DAILY;COUNT=49000")

@@ -514,6 +514,7 @@ import Vocabulary
 
     @Test func `rules find the days that python-dateutil finds`() throws {
         let rows = Self.rows.split(separator: "\n")
+        // Each rule is followed by an indented line with its result.
         for (row, expected) in zip(rows, rows.dropFirst()) where !row.hasPrefix(" ") {
             let words = row.split(separator: " ")
             let calendar = try ICalendar(

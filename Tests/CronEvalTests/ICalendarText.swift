@@ -40,7 +40,7 @@ enum ICalendarText {
         var months: [String] = []
         var days: [Int] = []
         var last: CivilDate?
-        func close() {
+        func finishMonth() {
             guard let month = last else { return }
             var runs: [ClosedRange<Int>] = []
             for day in days {
@@ -57,11 +57,11 @@ enum ICalendarText {
             days = []
         }
         for date in all(ranges) {
-            if let last, (last.year, last.month) != (date.year, date.month) { close() }
+            if let last, (last.year, last.month) != (date.year, date.month) { finishMonth() }
             days.append(date.day)
             last = date
         }
-        close()
+        finishMonth()
         return months.joined(separator: "; ")
     }
 

@@ -7,16 +7,17 @@ import Testing
 import Vocabulary
 
 @Suite(.tags(.randomized)) struct `Plain texts` {
-    /// The same in the same zone, and not for the quick reader.
-    private func thorough(_ text: String) -> String { "CRON_TZ=America/New_York \(text)" }
+    /// Adds a prefix that changes nothing in New York, but forces the full parser.
+    private func forFullParser(_ text: String) -> String { "CRON_TZ=America/New_York \(text)" }
 
     private func newYork(_ text: String) throws(ScheduleError) -> Schedule {
         try Schedule(text, zone: "America/New_York")
     }
 
-    private func check(_ text: String) throws -> Bool {
+    /// Expects both parsers to agree about `text`, and returns whether they accept it.
+    private func isAcceptedByBoth(_ text: String) throws -> Bool {
         let quick = Result { () throws(ScheduleError) in try newYork(text) }
-        let slow = Result { () throws(ScheduleError) in try newYork(thorough(text)) }
+        let slow = Result { () throws(ScheduleError) in try newYork(forFullParser(text)) }
         switch (quick, slow) {
         case (.success(let quick), .success(let slow)):
             #expect(quick.summary == slow.summary, "\(text)")
@@ -34,7 +35,7 @@ import Vocabulary
             #expect(quick.code == slow.code, "\(text)")
             #expect(quick.field == slow.field, "\(text)")
         case (.success, .failure), (.failure, .success):
-            Issue.record("\(text) and \(thorough(text)) are not both accepted")
+            Issue.record("\(text) and \(forFullParser(text)) are not both accepted")
         }
         return false
     }
@@ -45,7 +46,7 @@ import Vocabulary
         for _ in 0..<3_000 {
             var cron = ReferenceCron(using: &dice)
             cron.second = nil
-            if try check(cron.text) { accepted += 1 }
+            if try isAcceptedByBoth(cron.text) { accepted += 1 }
         }
         #expect(accepted == 3_000)
     }
@@ -70,7 +71,7 @@ import Vocabulary
                 default: text[place] = character
                 }
             }
-            if try check(String(text)) { accepted += 1 }
+            if try isAcceptedByBoth(String(text)) { accepted += 1 }
             if PlainReader.read(String(text)) != nil { quick += 1 }
         }
         #expect(accepted > 2_500)
@@ -85,7 +86,7 @@ import Vocabulary
         ]
     ) func `plain text takes the fast path`(text: String) throws {
         #expect(PlainReader.read(text) != nil)
-        #expect(try check(text))
+        #expect(try isAcceptedByBoth(text))
     }
 
     @Test(
@@ -105,7 +106,7 @@ import Vocabulary
 
     @Test func `a star is recognised after blanks and before tabs`() throws {
         for text in ["0  */2 * * *", "*\t0 1 * 1", "0 0  *\t*  1", "0 0 */2\t*\t*/3"] {
-            #expect(try check(text))
+            #expect(try isAcceptedByBoth(text))
         }
     }
 }

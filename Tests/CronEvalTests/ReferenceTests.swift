@@ -13,6 +13,7 @@ import Testing
     static let schedules = environment["ROTA_CRON_CASES"].flatMap { Int($0) } ?? 3_000
     static let seed = environment["ROTA_CRON_SEED"].flatMap { UInt64($0) } ?? 20_241_103
 
+    /// Throws at the first difference; the tests check the tally so that they cannot pass idly.
     private func prove(_ kind: ProofKind) throws -> ProofTally {
         let prover = try Prover(seed: Self.seed)
         var tally = ProofTally()
@@ -24,41 +25,41 @@ import Testing
 
     @Test func `around clock changes all fires are found, from both sides`() throws {
         let tally = try prove(.clockChanges)
-        #expect(tally.answers[.forward] ?? 0 > 5_000)
+        #expect(tally.answers[.forward, default: 0] > 5_000)
     }
 
     @Test func `where clocks change within a minute all fires are found`() throws {
         let tally = try prove(.oddSeconds)
-        #expect(tally.answers[.forward] ?? 0 > 200)
+        #expect(tally.answers[.forward, default: 0] > 200)
     }
 
     @Test func `on any days, also the first and last, all fires are found`() throws {
         let tally = try prove(.anywhere)
-        #expect(tally.answers[.forward] ?? 0 > 500)
+        #expect(tally.answers[.forward, default: 0] > 500)
     }
 
     @Test func `over several years, fire days match the cron fields and the calendar`() throws {
         let tally = try prove(.years)
-        #expect(tally.answers[.forward] ?? 0 > 5_000)
+        #expect(tally.answers[.forward, default: 0] > 5_000)
     }
 
     @Test func `intervals fire at multiples of their length, on the calendar's days`() throws {
         let tally = try prove(.intervals)
-        #expect(tally.answers[.forward] ?? 0 > 1_000)
+        #expect(tally.answers[.forward, default: 0] > 1_000)
     }
 
     @Test func `single instants are moved by whole days`() throws {
         let tally = try prove(.instants)
-        #expect(tally.answers[.forward] ?? 0 > 20)
+        #expect(tally.answers[.forward, default: 0] > 20)
     }
 
     @Test func `next and previous enumerate the same set`() throws {
         let tally = try prove(.laws)
-        #expect(tally.answers[.law] ?? 0 > 10_000)
+        #expect(tally.answers[.law, default: 0] > 10_000)
     }
 
     @Test func `a count over decades is what a list would have`() throws {
         let tally = try prove(.decades)
-        #expect(tally.answers[.forward] ?? 0 > 1_000)
+        #expect(tally.answers[.forward, default: 0] > 1_000)
     }
 }

@@ -41,6 +41,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         let dates = CountedDates(dates: rule.wallTimes(of: pattern).dates)
         let walls = WallTimes(times: pattern.times, dates: dates)
         var most = 0
+        // The odd step spreads the samples over all years, dates and times of day.
         for time in stride(from: Int64(0), to: 84_000 * 86_400, by: 1_037 * 86_400 + 4_711) {
             let before = dates.counter.questions.withLock { $0 }
             let first = walls.firstFire(atOrAfter: time, by: schedule.clock)

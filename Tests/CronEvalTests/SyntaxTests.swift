@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Schedule syntax` {
-    /// Text and first fire after 2025-01-01T00:00Z; `rej` and `never` as they say.
+    /// Each row has a text and its first fire after 2025-01-01T00:00Z; `rej` means rejected.
     static let rows = """
         22-2 * * * *|25-01-01 00:01
         0 22-2 * * *|25-01-01 01:00

@@ -34,10 +34,10 @@ struct FieldMaker {
         }
     }
 
-    /// What `H` and names need; `nil` for neither.
+    /// The seed of `H`; without one, the fields have no `H`, names or `?`.
     let seed: String?
 
-    /// A field of one to three items; in `stars` of six cases a bare star.
+    /// Returns a field of one to three items, or a bare star with a chance of `stars` in six.
     func field(
         _ place: Place,
         stars: Int = 1,
@@ -86,7 +86,8 @@ struct FieldMaker {
     /// A star or one value.
     static func plain(_ text: String, _ bounds: ClosedRange<Int>) -> ReferenceField {
         var field = ReferenceField(text: text)
-        for value in bounds where Int(text) ?? value == value { field.selects[value] = true }
+        let only = Int(text)
+        for value in bounds where only == nil || value == only { field.selects[value] = true }
         return field
     }
 

@@ -1,4 +1,5 @@
 // Fields over years, day by day; intervals and single instants.
+// Days count from 1970, and the supported years through 2199 have 84,006 of them.
 
 internal import CronEval
 internal import Vocabulary
@@ -128,7 +129,7 @@ extension Prover {
         for _ in 0..<ProofKind.batchSize {
             let (place, isWall) = ReferenceMoment.place(using: &dice)
             var (time, due) = (0, -1)
-            // Others are refused.
+            // The parser refuses instants outside the supported years, so draw again.
             while !(0..<84_006 * 86_400).contains(due) {
                 time = center + Int.random(in: -200_000...200_000, using: &dice)
                 due = isWall ? zone.moments.second(showing: time) : time

@@ -160,9 +160,10 @@ private struct Laws {
 
     /// What holds of two times.
     func check(from time: Int, to later: Int, _ tally: inout ProofTally) throws(Difference) {
-        try expect(next(time) ?? .max <= next(later) ?? .max, "next is monotonous", time)
+        // A missing next fire counts as latest, and a missing previous one as earliest.
+        try expect((next(time) ?? .max) <= (next(later) ?? .max), "next is monotonous", time)
         try expect(
-            previous(time) ?? .min <= previous(later) ?? .min,
+            (previous(time) ?? .min) <= (previous(later) ?? .min),
             "previous is monotonous",
             time
         )
@@ -198,7 +199,7 @@ private struct Laws {
         using dice: inout SeededGenerator,
         _ tally: inout ProofTally
     ) throws(Difference) {
-        // As long a time as has no more than that, by one day's count after the next fire.
+        // The range starts at 80 years, and shrinks until it has at most `limit` fires.
         var length = 80 * 366 * 86_400_000
         let start = center - Int.random(in: 0...length, using: &dice)
         while schedule.count(in: instant(start)..<instant(start + length)) > limit { length /= 3 }

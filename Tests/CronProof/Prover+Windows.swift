@@ -130,7 +130,7 @@ extension ProofWindow {
     /// All fires in UTC seconds, in order, without blackouts and jitter.
     func fires(of cron: ReferenceCron, for job: ProofJob, in range: Range<Int>) -> [Int] {
         let unit = history.unit
-        let custom = ReferenceShiftPolicy(job.policy, isInterval: cron.isInterval)
+        let policy = ReferenceShiftPolicy(job.policy, isInterval: cron.isInterval)
         let ticks = range.lowerBound.floored(by: unit)..<range.upperBound.floored(by: unit) + 1
         let walls = history.wallsThatMatter(for: ticks)
         let minutes = cron.minutesOfDay
@@ -145,10 +145,10 @@ extension ProofWindow {
                 }
                 for second in cron.seconds {
                     if unit == 1 {
-                        fires.formUnion(history.fires(at: wall + second, by: custom))
+                        fires.formUnion(history.fires(at: wall + second, by: policy))
                     } else {
                         fires.formUnion(
-                            history.fires(at: wall, by: custom).map { $0 * 60 + second }
+                            history.fires(at: wall, by: policy).map { $0 * 60 + second }
                         )
                     }
                 }

@@ -124,6 +124,7 @@ extension ReferenceDays {
 
     /// Days of a leap year.
     private static func anyDay(using dice: inout SeededGenerator) -> CivilDate {
+        // Day 10,957 is 2000-01-01.
         (10_957 + Int.random(in: 0...365, using: &dice)).date
     }
 
@@ -157,7 +158,7 @@ extension ReferencePeriod {
 
 /// How moments are written.
 enum ReferenceMoment {
-    /// Behind the time: nothing for the wall, else where that clock hangs.
+    /// The suffix after a time, and the offset that it states; wall-clock time has no suffix.
     typealias Place = (suffix: String, offsetInSeconds: Int)
 
     static func place(using dice: inout SeededGenerator) -> (place: Place, isWall: Bool) {

@@ -83,8 +83,8 @@ final class ReferenceRule {
     let except: [ReferenceCalendar]
     let shift: CalendarShift?
     let made: CalendarRule
-    /// For every day that fires may fall on: 1 if it is allowed, 2 if not, 0 if nobody asked.
-    private var known = [UInt8](repeating: 0, count: ReferenceRule.days.count)
+    /// Whether each of `days` is allowed; `nil` until it is first looked up.
+    private var known = [Bool?](repeating: nil, count: ReferenceRule.days.count)
 
     /// 1969-12-30 to 2199-12-31.
     static let days = -2...84_005
@@ -116,16 +116,14 @@ final class ReferenceRule {
     func allows(_ day: Int) -> Bool {
         guard Self.days.contains(day) else { return false }
         let place = day - Self.days.lowerBound
-        if known[place] == 0 {
-            let date = day.date
-            let isAllowed =
-                (only?.contains(date) ?? true) && !except.contains { $0.contains(date) }
-            known[place] = isAllowed ? 1 : 2
-        }
-        return known[place] == 1
+        if let isAllowed = known[place] { return isAllowed }
+        let date = day.date
+        let isAllowed = (only?.contains(date) ?? true) && !except.contains { $0.contains(date) }
+        known[place] = isAllowed
+        return isAllowed
     }
 
-    /// Where something goes that is due on `day`; day by day.
+    /// Returns the day to which a fire that is due on `day` is shifted, or `nil` if it is dropped.
     func place(of day: Int) -> Int? {
         var day = day
         while !allows(day) {

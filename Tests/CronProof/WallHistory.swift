@@ -32,33 +32,33 @@ struct WallHistory {
     }
 
     /// When something that is scheduled for `wall` fires, as the dialect specifies.
-    func fires(at wall: Int, by custom: ReferenceShiftPolicy) -> [Int] {
+    func fires(at wall: Int, by policy: ReferenceShiftPolicy) -> [Int] {
         let shown = passes(of: wall)
         // More than three hours apart: a correction of the calendar, not of the clock.
-        let far = 3 * 3_600 / unit
-        switch custom.overlap {
+        let longestShift = 3 * 3_600 / unit
+        switch policy.overlap {
         case _ where shown.isEmpty:
-            return custom.makesUp ? madeUp(wall, unlessLongerThan: far) : []
+            return policy.makesUp ? madeUp(wall, unlessLongerThan: longestShift) : []
         case .both:
             return shown
         case .first:
-            return shown.indices.filter { $0 == 0 || shown[$0] - shown[$0 - 1] > far }
+            return shown.indices.filter { $0 == 0 || shown[$0] - shown[$0 - 1] > longestShift }
                 .map { shown[$0] }
         case .last:
             return shown.indices.filter {
-                $0 == shown.count - 1 || shown[$0 + 1] - shown[$0] > far
+                $0 == shown.count - 1 || shown[$0 + 1] - shown[$0] > longestShift
             }
             .map { shown[$0] }
         }
     }
 
     /// The fewest whole minutes after a skipped time.
-    private func madeUp(_ wall: Int, unlessLongerThan far: Int) -> [Int] {
+    private func madeUp(_ wall: Int, unlessLongerThan longestShift: Int) -> [Int] {
         guard wall > lowest, wall < lowest + passes.count else { return [] }
         var (start, end) = (wall, wall)
         while passes(of: start - 1).isEmpty { start -= 1 }
         while passes(of: end).isEmpty { end += 1 }
-        guard end - start <= far else { return [] }
+        guard end - start <= longestShift else { return [] }
         var later = wall
         while passes(of: later).isEmpty { later += 60 / unit }
         return passes(of: later).prefix(1).map(\.self)
@@ -101,8 +101,8 @@ struct WallMoments {
 
     /// When the wall first shows `wall`, or else the fewest whole minutes after it.
     ///
-    /// An instant shows `wall` if it lies by the offset that is kept then before it; no offset
-    /// is kept but those of the days around.
+    /// An instant shows `wall` if it equals `wall` minus the offset in force at that instant.
+    /// Only the offsets within 52 hours of `wall` are tried.
     func second(showing wall: Int) -> Int {
         var wall = wall
         while true {

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct AddressRuleTests {
+    /// Parses an IPv4 address, or the eight groups of an IPv6 address separated by commas.
     private func bytes(_ text: String) throws -> [UInt8] {
         if text.contains("."), !text.contains(":") {
             return text.split(separator: ".").compactMap { UInt8($0) }

@@ -5,6 +5,7 @@ import Testing
 
 @Suite struct `An outbound proxy` {
     @Test func `is chosen from the environment as curl does`() {
+        // Each case has the environment, a URL, and the proxy that is expected for it.
         let cases: [([String: String], String, String?)] = [
             (["http_proxy": "p"], "http://a.test", "http://p:1080"),
             (["http_proxy": "p"], "https://a.test", nil),
@@ -34,6 +35,7 @@ import Testing
 
     @Test func `gets only targets that the rule allows`() throws {
         let (good, bad, strict) = ("192.0.2.1", "10.0.0.1", "deny 10.0.0.0/8")
+        // Each case has a rule, a host, the addresses that it resolves to, and the expected target.
         let cases: [(String, String, [String], AddressRule.ProxyTarget)] = [
             (strict, good, [], .unchanged),
             (strict, bad, [], .refused(.forbiddenAddress(bad))),

@@ -124,6 +124,7 @@ package actor InMemoryLogSink: LogSink {
             remove(run)
             pruned.overLimit += 1
         }
+        // If the total is still a tenth too large, name the job that is furthest beyond its share.
         if total - policy.totalBytes > policy.totalBytes / 10 {
             pruned.offender = shares.jobs.map { (bytes(of: [$0]) - $1, $0) }.max(by: <)?.1
         }
@@ -156,15 +157,16 @@ package actor InMemoryLogSink: LogSink {
     /// The oldest closed log of the largest job of the largest tenant, both beyond their shares.
     private func nextToRemove(beyond shares: Shares) -> RunID? {
         let closed = logs.filter { $0.value.closedAt != nil }.sorted(by: Self.closedEarlier)
-        let firsts = jobsByTenant.values.compactMap { jobs -> (run: RunID, bytes: Int64)? in
+        // Each tenant beyond its share has at most one candidate, paired with the tenant's size.
+        let candidates = jobsByTenant.values.compactMap { jobs -> (run: RunID, bytes: Int64)? in
             let over = closed.filter {
-                jobs.contains($1.job) && bytes(of: [$1.job]) > shares.jobs[$1.job] ?? 0
+                jobs.contains($1.job) && bytes(of: [$1.job]) > shares.jobs[$1.job, default: 0]
             }
             let most = over.map { bytes(of: [$1.job]) }.max()
             guard bytes(of: jobs) > shares.tenant else { return nil }
             return over.first { bytes(of: [$1.job]) == most }.map { ($0.key, bytes(of: jobs)) }
         }
-        let largest = firsts.filter { $0.bytes == firsts.map(\.bytes).max() }.map(\.run)
+        let largest = candidates.filter { $0.bytes == candidates.map(\.bytes).max() }.map(\.run)
         return closed.map(\.key).first(where: largest.contains)
     }
 

@@ -28,6 +28,7 @@ import Vocabulary
         #expect(LogCopyPlacement.ranked([NodeName("n1")], for: NodeName("n1")).isEmpty)
     }
 
+    /// Makes a page from offsets and texts; each line takes a byte more than its text.
     private func page(_ lines: [(Int64, String)], next: Int64, end: Int64) -> LogPage {
         LogPage(
             lines: lines.map { (offset: $0.0, line: .out($0.1)) },
@@ -95,11 +96,11 @@ import Vocabulary
             if index.isMultiple(of: 2) { try await sink.close(run) }
         }
         for reader: any LogReader in [sink, SQLiteLogReader(path: path)] {
-            let stands = try await reader.lengths(of: runs)
-            #expect(stands.count == 800)
-            #expect(stands[runs[0]] == nil)
-            #expect(stands[runs[10]] == LogLength(end: 3, isComplete: true))
-            #expect(stands[runs[1_199]] == LogLength(end: 5, isComplete: false))
+            let lengths = try await reader.lengths(of: runs)
+            #expect(lengths.count == 800)
+            #expect(lengths[runs[0]] == nil)
+            #expect(lengths[runs[10]] == LogLength(end: 3, isComplete: true))
+            #expect(lengths[runs[1_199]] == LogLength(end: 5, isComplete: false))
         }
         let none = SQLiteLogReader(path: folder.path + "/none.db")
         #expect(try await none.lengths(of: runs).isEmpty)

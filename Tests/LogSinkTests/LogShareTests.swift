@@ -26,6 +26,7 @@ extension LogSinkConformance {
             clock.advance(by: .seconds(1))
         }
         #expect(try await sink.prune(policy) == PrunedLogs())
+        // The sink remembers the tenants from the first round. Each log has 100 bytes.
         policy.tenants = [:]
         policy.totalBytes = 500
         #expect(try await sink.prune(policy).overLimit == 3)

@@ -216,6 +216,7 @@ import Vocabulary
             clock.advance(by: .seconds(60))
             if index != 2 { try await sink.close(run) }
         }
+        // Each log has 100 bytes. The first was closed 300 s ago, and the third is still open.
         var policy = LogRetention(
             age: .seconds(360),
             runsPerJob: 100,

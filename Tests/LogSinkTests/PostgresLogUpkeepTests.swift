@@ -12,6 +12,8 @@ struct PostgresLogUpkeepTests {
     let sink: PostgresLogSink
 
     /// Twelve jobs in twelve tenants have 60 logs of 10 bytes each, and there is no inventory yet.
+    ///
+    /// That makes 720 logs, of the runs 1001 to 1720, and 7,200 bytes.
     init() async throws {
         url = try PostgresServer.freshURL()
         sink = try PostgresLogSink(url: url)
@@ -38,16 +40,17 @@ struct PostgresLogUpkeepTests {
         return connection
     }
 
-    private func limit(_ bytes: Int64) -> LogRetention {
+    private func policy(totalBytes bytes: Int64) -> LogRetention {
         let now = Instant(unixSeconds: 1_000)
         return LogRetention(age: .seconds(9_000), runsPerJob: 99, totalBytes: bytes, now: now)
     }
 
     @Test func `what an earlier release has written or removed is counted`() async throws {
-        #expect(try await sink.prune(limit(7_200)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
         try execute("DELETE FROM log WHERE id <= 24; COMMIT")
-        #expect(try await sink.prune(limit(6_960)).count == 0)
-        #expect(try await sink.prune(limit(6_000)).overLimit == 96)
+        #expect(try await sink.prune(policy(totalBytes: 6_960)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 6_000)).overLimit == 96)
+        // The oldest 24 + 96 logs are gone.
         let last = try await sink.lengths(of: [RunID("1120"), RunID("1121")])
         #expect(Array(last.keys) == [RunID("1121")])
     }
@@ -55,9 +58,9 @@ struct PostgresLogUpkeepTests {
     @Test func `the jobs' sizes are counted again after an earlier release has pruned`()
         async throws
     {
-        #expect(try await sink.prune(limit(7_200)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
         try execute("DELETE FROM log_use WHERE job <> '0'; COMMIT")
-        #expect(try await sink.prune(limit(6_000)).overLimit == 120)
+        #expect(try await sink.prune(policy(totalBytes: 6_000)).overLimit == 120)
     }
 
     @Test(arguments: [
@@ -71,10 +74,10 @@ struct PostgresLogUpkeepTests {
     func `no log is pruned to make room for logs that were already deleted`(
         sql: String
     ) async throws {
-        #expect(try await sink.prune(limit(7_200)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
         // The audit is far from those logs.
         try execute("\(sql); UPDATE log_upkeep SET audited = 719; COMMIT")
-        #expect(try await sink.prune(limit(6_960)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 6_960)).count == 0)
     }
 
     @Test func `an upgrade does not wait for a backup, and a failure is deleted with its log`()
@@ -95,19 +98,21 @@ struct PostgresLogUpkeepTests {
 
     @Test func `one sink removes logs, until it misses a round`() async throws {
         let other = try PostgresLogSink(url: url)
-        #expect(try await sink.prune(limit(7_190)).count == 1)
-        #expect(try await other.prune(limit(0)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 7_190)).count == 1)
+        #expect(try await other.prune(policy(totalBytes: 0)).count == 0)
         try execute("UPDATE log_upkeep SET began = began - interval '2min'; COMMIT")
-        #expect(try await other.prune(limit(7_180)).count == 1)
-        #expect(try await sink.prune(limit(0)).count == 0)
+        #expect(try await other.prune(policy(totalBytes: 7_180)).count == 1)
+        #expect(try await sink.prune(policy(totalBytes: 0)).count == 0)
     }
 
     @Test func `a lock ends the round, and the next one continues`() async throws {
-        #expect(try await sink.prune(limit(7_200)).count == 0)
+        #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
         let holder = try execute("LOCK TABLE log IN SHARE MODE")
-        let error = await #expect(throws: LogError.self) { try await sink.prune(limit(7_190)) }
+        let error = await #expect(throws: LogError.self) {
+            try await sink.prune(policy(totalBytes: 7_190))
+        }
         #expect(error?.description.contains("55P03") == true)
         try holder.execute("COMMIT", until: .now.advanced(by: .deadline))
-        #expect(try await sink.prune(limit(7_190)).count == 1)
+        #expect(try await sink.prune(policy(totalBytes: 7_190)).count == 1)
     }
 }

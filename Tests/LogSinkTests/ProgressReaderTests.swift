@@ -81,6 +81,7 @@ import Vocabulary
         _ = reader.read(LogBatch(lines.map { .out($0) }))
         #expect(reader.dropped == ["Row-Count": .name, "a": .length])
         _ = reader.read(LogBatch((0..<63).map { .out("::set n\($0)=1") }))
+        // A run has at most 64 names, and a and b have taken two.
         #expect(reader.dropped["n62"] == .count && reader.dropped["n61"] == nil)
     }
 }

@@ -30,8 +30,8 @@ import Vocabulary
         let page = try await sink.read(run, from: 0, limit: 1)
         #expect(page.end == expected.reduce(0) { $0 + Int64($1.utf8.count) + 1 })
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 4_000)
-        let headCount = lines.prefix { $0 != "life 3 line 59" }.count
-        #expect(headCount == lines.count - 1)
+        let linesBeforeNewest = lines.prefix { $0 != "life 3 line 59" }.count
+        #expect(linesBeforeNewest == lines.count - 1)
         #expect(lines.first == "life 0 line 0")
         #expect(expected.suffix(40) == lines.suffix(40))
     }
@@ -46,6 +46,7 @@ import Vocabulary
         let disk = folder.bytes
         for _ in 0..<1_600 { _ = try await sink.append(batch, to: run) }
         let page = try await sink.read(run, from: 0, limit: 1)
+        // There were 160 + 1,600 batches of 640 lines, with 100 bytes each.
         #expect(page.end == 1_760 * 64_000)
         // The database within its limit and a write-ahead log that SQLite cuts at 4 MB.
         #expect(folder.bytes < 2 * limit + (6 << 20), "\(folder.bytes) bytes on disk")

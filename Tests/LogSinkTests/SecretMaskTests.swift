@@ -69,9 +69,9 @@ import Vocabulary
         }
     }
 
-    /// By comparing every secret at every place.
+    /// Masks `text` naively, by comparing every secret at every position.
     private static func covered(_ text: [UInt8], _ secrets: [[UInt8]]) -> [UInt8] {
-        // For each byte, the number of the range that covers it.
+        // The ranges that secrets cover, with those that overlap merged into one.
         var ranges: [Range<Int>] = []
         for end in 1...text.count {
             for secret in secrets where text[..<end].suffix(secret.count) == secret[...] {

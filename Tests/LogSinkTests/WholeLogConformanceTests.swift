@@ -129,6 +129,7 @@ import Vocabulary
         #expect(taken.keep.logBytes == 77 && taken.keep.age == .seconds(90))
     }
 
+    /// A range is encoded as its stream, its time and its bytes in base64.
     @Test(
         arguments: [
             ["out", 0], ["in", 0, "YQ=="], ["out", .integer(.max), "YQ=="], ["out", 0, "?"],

@@ -74,6 +74,7 @@ extension AlertMachine {
             #expect(round.reduce(0) { $0 + $1.size } < AlertMachine.tenantByteBudget + 10_000)
         }
         let told = rounds.joined().filter { $0.tenant == "shop" }.map(\.address.recipient)
+        // Each of the 8 policies has 50 recipients.
         #expect(told.count == 400 && Set(told).count == 400)
     }
 
@@ -108,6 +109,7 @@ extension AlertMachine {
         }
         let portions = (0..<4).map { _ in alerts.takeChanges() }
         #expect(portions[0].count < 150 && portions[0].contains { $0.tenant == "bank" })
+        // Each of the 301 jobs has one incident, with both of its failures.
         #expect(portions.joined().map { $0.incident?.count } == Array(repeating: 2, count: 301))
     }
 }

@@ -57,8 +57,8 @@ extension AlertMachine {
 
     /// The recipients of an alert (`ada`) and of its recovery (`ada ok`), each time from stored
     /// state.
-    fileprivate mutating func notified(
-        _ second: Int,
+    fileprivate mutating func recipients(
+        atSecond second: Int,
         after runs: RunRecord...,
         job: JobSpec = plainJob,
         silences: [Silence] = []
@@ -97,13 +97,18 @@ extension AlertMachine {
 
     @Test func `report each state change once, even several between two checks`() {
         var alerts = AlertMachine(policy: [:])
-        #expect(alerts.notified(1, after: run(.succeeded, 0), run(.killed, 1)) == [])
+        #expect(alerts.recipients(atSecond: 1, after: run(.succeeded, 0), run(.killed, 1)) == [])
         #expect(
-            alerts.notified(5, after: run(.failed, 2), run(.succeeded, 3), run(.timedOut, 4)) == [
+            alerts.recipients(
+                atSecond: 5,
+                after: run(.failed, 2),
+                run(.succeeded, 3),
+                run(.timedOut, 4)
+            ) == [
                 "ada", "ada ok", "ada",
             ]
         )
-        #expect(alerts.notified(6, after: run(.failed, 6)) == [])
+        #expect(alerts.recipients(atSecond: 6, after: run(.failed, 6)) == [])
     }
 
     @Test func `stay as they are when a new notifier reads their events again`() {
@@ -115,10 +120,10 @@ extension AlertMachine {
         for each in runs { successor.ended(each, of: plainJob) }
         #expect(successor.open == alerts.open)
         #expect(successor.incidents.values.map(\.count) == [1, 1])
-        #expect(successor.notified(5) == ["ada", "ada ok", "ada"])
+        #expect(successor.recipients(atSecond: 5) == ["ada", "ada ok", "ada"])
         successor.ended(run(.succeeded, 6), of: plainJob)
         successor.settle(at: at(400))
-        #expect(successor.notified(400) == ["ada ok"])
+        #expect(successor.recipients(atSecond: 400) == ["ada ok"])
     }
 
     @Test func `of a skip are not ended by an earlier start that is replayed`() {
@@ -129,10 +134,10 @@ extension AlertMachine {
             .init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60))
         )
         alerts.handleStart(other)
-        #expect(alerts.notified(61) == ["ada"])
+        #expect(alerts.recipients(atSecond: 61) == ["ada"])
         other.claimedAt = at(120)
         alerts.handleStart(other)
-        #expect(alerts.notified(121) == ["ada ok"])
+        #expect(alerts.recipients(atSecond: 121) == ["ada ok"])
     }
 
     @Test
@@ -140,15 +145,17 @@ extension AlertMachine {
         var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
         job.retries.limit = 1
         #expect(
-            alerts.notified(
-                3,
+            alerts.recipients(
+                atSecond: 3,
                 after: run(.failed, 1),
                 run(.failed, 2, attempt: 2),
                 run(.failed, 3),
                 job: job
             ) == []
         )
-        #expect(alerts.notified(4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"])
+        #expect(
+            alerts.recipients(atSecond: 4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"]
+        )
     }
 
     @Test func `are held back by a planned silence only once it has begun`() {
@@ -158,7 +165,11 @@ extension AlertMachine {
         planned.until = at(999)
         let notified = [99, 100].map { second in
             var alerts = AlertMachine(policy: [:])
-            return alerts.notified(second, after: run(.failed, second), silences: [planned])
+            return alerts.recipients(
+                atSecond: second,
+                after: run(.failed, second),
+                silences: [planned]
+            )
         }
         #expect(notified == [["ada"], []])
     }
@@ -167,17 +178,18 @@ extension AlertMachine {
         var alerts = AlertMachine(policy: [
             "escalate": [["after": "1m", "to": "bob"], ["after": "1m", "to": "eve"]]
         ])
-        #expect(alerts.notified(0, after: run(.failed, 0)) == ["ada"])
-        #expect([59, 60].map { alerts.notified($0) } == [[], ["bob"]])
+        #expect(alerts.recipients(atSecond: 0, after: run(.failed, 0)) == ["ada"])
+        #expect([59, 60].map { alerts.recipients(atSecond: $0) } == [[], ["bob"]])
         var acknowledged = Silence(incident: alerts.incidents.keys.first)
         acknowledged.tenant = "acme"
         acknowledged.until = at(999)
-        #expect(alerts.notified(500, silences: [acknowledged]) == [])
+        #expect(alerts.recipients(atSecond: 500, silences: [acknowledged]) == [])
         alerts.rules = MessageRules()
         #expect(
-            alerts.notified(600, after: run(.succeeded, 600), silences: [acknowledged]) == [
-                "ada ok", "bob ok",
-            ]
+            alerts.recipients(atSecond: 600, after: run(.succeeded, 600), silences: [acknowledged])
+                == [
+                    "ada ok", "bob ok",
+                ]
         )
         #expect(alerts.incidents.isEmpty)
     }
@@ -185,11 +197,13 @@ extension AlertMachine {
     @Test func `are held in quiet hours, and remind once a day`() {
         // It is 23:13:20 there.
         var alerts = AlertMachine(policy: ["quiet": "23:00-01:00", "repeat": "1d"])
-        #expect(alerts.notified(0, after: run(.failed, 0)) == [])
+        #expect(alerts.recipients(atSecond: 0, after: run(.failed, 0)) == [])
         #expect(
-            [6_399, 6_400, 80_000, 92_800, 92_801].map { alerts.notified($0).count } == [
-                0, 1, 0, 1, 0,
-            ]
+            // The quiet hours end after 6,400 s, and the reminder is due a day later, at 92,800 s.
+            [6_399, 6_400, 80_000, 92_800, 92_801].map { alerts.recipients(atSecond: $0).count }
+                == [
+                    0, 1, 0, 1, 0,
+                ]
         )
     }
 
@@ -199,18 +213,18 @@ extension AlertMachine {
     )
     func `leave out what a policy does not name`(_ policy: [String: Value]) {
         var alerts = AlertMachine(policy: policy)
-        #expect(alerts.notified(0, after: run(.failed, 0)) == [])
+        #expect(alerts.recipients(atSecond: 0, after: run(.failed, 0)) == [])
     }
 
     @Test func `of a job that keeps overlapping are one incident`() {
         var (alerts, slow) = (AlertMachine(policy: ["when": "not-started"]), run(.succeeded, 90))
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .overlap)
         alerts.handleSkip(.init(skip, of: slow.name, uid: slow.key.job, job: plainJob, at: at(60)))
-        #expect(alerts.notified(90, after: slow) == ["ada"])
+        #expect(alerts.recipients(atSecond: 90, after: slow) == ["ada"])
         (slow.claimedAt, slow.finishedAt) = (at(120), at(130))
         alerts.handleStart(slow)
-        #expect(alerts.notified(120) == [])
-        #expect(alerts.notified(130, after: slow) == ["ada ok"])
+        #expect(alerts.recipients(atSecond: 120) == [])
+        #expect(alerts.recipients(atSecond: 130, after: slow) == ["ada ok"])
     }
 
     @Test(arguments: [RunState.failed, .succeeded])
@@ -220,8 +234,10 @@ extension AlertMachine {
         for message in alerts.takeMessages(at: start, silences: [], offset: { _, _ in 0 }) {
             alerts.handleUndelivered(message, at: start)
         }
-        #expect(alerts.notified(1) == [])
-        #expect(alerts.notified(2, after: run(next, 2)) == (next == .failed ? ["ada"] : []))
+        #expect(alerts.recipients(atSecond: 1) == [])
+        #expect(
+            alerts.recipients(atSecond: 2, after: run(next, 2)) == (next == .failed ? ["ada"] : [])
+        )
     }
 
     @Test func `are counted for the past as they would have been sent`() {

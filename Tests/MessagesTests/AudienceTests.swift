@@ -39,7 +39,7 @@ private func machine(_ policy: [String: Value], owner: String = "ada@x.example")
 }
 
 extension AlertMachine {
-    fileprivate mutating func told(minute: Int) -> [Message] {
+    fileprivate mutating func messagesSent(atMinute minute: Int) -> [Message] {
         takeMessages(at: at(minute: minute), silences: []) { _, _ in 0 }
     }
 }
@@ -58,7 +58,7 @@ extension AlertMachine {
         var coverage = AlertCoverage(machine.rules)
         let audience = machine.rules.audience(of: job, owner: "Ada", labels: ["Nightly"])
         let isCovered = coverage.covers(job, owner: "Ada", labels: ["Nightly"])
-        #expect(audience.map(\.channel) == machine.told(minute: 0).map(\.address.channel))
+        #expect(audience.map(\.channel) == machine.messagesSent(atMinute: 0).map(\.address.channel))
         #expect(audience.isEmpty != isTold && isCovered == isTold)
     }
 
@@ -92,10 +92,10 @@ extension AlertMachine {
     ])
     func `are sent at their planned times`(quiet: String, minutes: [Int]) throws {
         var machine = machine(["escalate": escalationLevels, "quiet": .string(quiet)])
-        _ = machine.told(minute: 0)
+        _ = machine.messagesSent(atMinute: 0)
         let incident = try #require(machine.incidents.values.first)
         let planned = machine.rules.plannedAlerts(of: incident, at: at(minute: 1)) { _, _ in 0 }
-        let sent = (1...120).flatMap { machine.told(minute: $0) }
+        let sent = (1...120).flatMap { machine.messagesSent(atMinute: $0) }
         #expect(planned.map(\.at) == minutes.map(at))
         #expect(planned.map(\.at) == sent.map(\.created))
         #expect(planned.map(\.address) == sent.map(\.address))
@@ -103,7 +103,7 @@ extension AlertMachine {
 
     @Test func `are not planned while its job is paused`() throws {
         var machine = machine(["escalate": escalationLevels])
-        _ = machine.told(minute: 0)
+        _ = machine.messagesSent(atMinute: 0)
         var incident = try #require(machine.incidents.values.first)
         incident.isPaused = true
         #expect(machine.rules.plannedAlerts(of: incident, at: noon) { _, _ in 0 }.isEmpty)
@@ -111,7 +111,7 @@ extension AlertMachine {
 
     @Test func `are found again, also one that was given up`() throws {
         var machine = machine(["escalate": escalationLevels])
-        let sent = (0...20).flatMap { machine.told(minute: $0) }
+        let sent = (0...20).flatMap { machine.messagesSent(atMinute: $0) }
         try #require(sent.count == 2)
         machine.handleUndelivered(sent[0], at: at(minute: 20))
         let incident = try #require(machine.incidents.values.first)
@@ -122,7 +122,7 @@ extension AlertMachine {
 
     @Test func `link to its scheduled time if it has no run`() {
         let origin = AlertOrigin(name: nil, console: "https://r.example")
-        let words = AlertRenderer(language: nil, origin: origin)
+        let renderer = AlertRenderer(language: nil, origin: origin)
         let stored = "\(noon) was skipped (overlap); see rota why report"
         var incident = Incident(
             .init(.notStarted, "report", in: "acme"),
@@ -132,31 +132,31 @@ extension AlertMachine {
         incident[.instant] = noon.description
         #expect(incident.reason.text == stored + " --at \(noon)")
         #expect(
-            words.document(of: incident, by: nil).links.first?.value.hasSuffix("&at=\(noon)")
+            renderer.document(of: incident, by: nil).links.first?.value.hasSuffix("&at=\(noon)")
                 == true
         )
         let page = "https://r.example/#/job/report?tenant=acme&at=\(noon)"
-        #expect(words.closingDocument(of: incident).links.map(\.value) == [page])
+        #expect(renderer.closingDocument(of: incident).links.map(\.value) == [page])
     }
 
     @Test func `link to it while it is open, and else to its run`() throws {
-        let words = AlertRenderer(
+        let renderer = AlertRenderer(
             language: nil,
             origin: AlertOrigin(name: nil, console: "https://r.example")
         )
         let incident = Incident.example(in: "acme", at: noon)
         let run = try #require(incident[.run])
         let page = "https://r.example/#/incident/\(incident.id)?tenant=acme&job=report&run=\(run)"
-        #expect(words.document(of: incident, by: nil).links.map(\.value) == [page])
+        #expect(renderer.document(of: incident, by: nil).links.map(\.value) == [page])
         for document in [
-            words.closingDocument(of: incident),
-            words.document(of: incident, by: nil, isNotice: true),
+            renderer.closingDocument(of: incident),
+            renderer.document(of: incident, by: nil, isNotice: true),
         ] {
             #expect(document.links.map(\.value) == ["https://r.example/#/run/\(run)?tenant=acme"])
         }
         let down = Incident(.init(.nodeDown, "n1", in: "acme"), since: noon, reason: "")
         #expect(
-            words.document(of: down, by: nil).links.map(\.value) == [
+            renderer.document(of: down, by: nil).links.map(\.value) == [
                 "https://r.example/#/incident/\(down.id)?tenant=acme"
             ]
         )

@@ -65,6 +65,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         )
     }
 
+    /// Each line has a type of channel, the expected outcome, and the response's status and body.
     @Test(
         arguments: """
             mail sent 250 queued

@@ -37,7 +37,7 @@ import Vocabulary
             )
         }
 
-        /// All that it makes of it is stored, so that a new notifier has it too.
+        /// Ends `run` 100 s later, and expects the incidents to survive being stored and read back.
         mutating func end(
             _ run: RunRecord,
             _ consequence: RunConsequence? = nil,
@@ -111,11 +111,8 @@ import Vocabulary
             runSequence.run(.succeeded, fence: 8, instant: 3, part: 2),
             .finished(.failed)
         )
-        #expect(
-            runSequence.alerts.incidents.values.map { [$0.count, $0.closed == nil ? 1 : 0] } == [
-                [3, 1]
-            ]
-        )
+        #expect(runSequence.alerts.incidents.values.map(\.count) == [3])
+        #expect(runSequence.alerts.incidents.values.allSatisfy { $0.closed == nil })
         runSequence.end(runSequence.run(.succeeded, fence: 9, instant: 4, part: 1), .shardsPending)
         #expect(runSequence.open == [.failed])
         runSequence.end(

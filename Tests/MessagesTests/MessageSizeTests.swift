@@ -81,6 +81,7 @@ import Vocabulary
         let request = http.request(large, at: start)
         let header = try #require(request.headers.first { $0.name == "X" }).value
         #expect(header.hasPrefix("xxx") && header.utf8.count <= Channel.fieldBytes)
+        // The body is not cut: it has the field's 20,000 bytes 40 times.
         #expect(request.body.count == 800_000)
     }
 }

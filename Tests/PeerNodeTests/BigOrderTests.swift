@@ -52,22 +52,23 @@ final class BigOrderTests: Sendable {
         return link
     }
 
-    private func confirm(_ count: Int, at runner: ScriptedRunner) async throws {
+    /// Answers `count` pings, each of which lets the node send further orders.
+    private func answerPings(_ count: Int, at runner: ScriptedRunner) async throws {
         for place in 0..<count {
-            try await requireEventually { runner.questions.count > place }
-            runner.sendEvent(.callback(runner.questions[place], isKnown: false))
+            try await requireEventually { runner.pings.count > place }
+            runner.sendEvent(.callback(runner.pings[place], isKnown: false))
         }
     }
 
     @Test func `trust and kill messages wait behind at most one order, and tenants alternate`()
         async throws
     {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
+        let runner = try ScriptedRunner(in: folder, on: loop, versions: ProtocolVersions(1...2))
         let parts = (0..<5).map { _ in order(of: "bank") }
-        let innocent = order(of: "shop", bytes: 1)
+        let small = order(of: "shop", bytes: 1)
         let link = await link(ordering: parts)
         try await requireEventually { !runner.started.isEmpty }
-        await link.start(innocent)
+        await link.start(small)
         let trust = SessionTrust.inAnHour
         let kill = parts[0].kill(grace: .zero)
         await link.rely(on: trust)
@@ -75,9 +76,9 @@ final class BigOrderTests: Sendable {
         try await requireEventually { runner.received.contains(.kill(kill)) }
         #expect(runner.received.suffix(2) == [.trust(trust), .kill(kill)])
         #expect(runner.started == [parts[0].grant.run])
-        try await confirm(5, at: runner)
+        try await answerPings(5, at: runner)
         var expected = parts.map(\.grant.run)
-        expected.insert(innocent.grant.run, at: 2)
+        expected.insert(small.grant.run, at: 2)
         #expect(runner.started == expected)
         await link.close()
     }
@@ -91,7 +92,7 @@ final class BigOrderTests: Sendable {
         await link.giveBack(parts[2].grant.run)
         await link.kill(parts[1].kill(grace: .zero))
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
-        try await confirm(2, at: runner)
+        try await answerPings(2, at: runner)
         #expect(runner.started == [parts[0].grant.run, parts[2].grant.run])
         #expect(runner.received.dropLast().last == .giveBack(parts[2].grant.run))
         await link.close()
@@ -113,9 +114,10 @@ final class BigOrderTests: Sendable {
     {
         let runner = try await RunnerFixture(folder: folder)
         let open = RunOrder.shell("sleep 60")
-        await runner.world.manager.start(open)
+        await runner.runFixture.manager.start(open)
         let gate = DispatchSemaphore(value: 0)
         defer { gate.signal() }
+        // The decoder is blocked until the gate is signalled.
         await runner.runnerServer?.decoder.compute({ gate.wait() }, then: { _ in })
         let big = order(of: "bank")
         let trust = SessionTrust.of(big.session, for: .seconds(7_200))
@@ -133,12 +135,12 @@ final class BigOrderTests: Sendable {
             }
             for request in requests { node.send(request.line) }
         }
-        #expect(try await runner.world.report(of: open).state == .killed)
-        #expect(await runner.world.manager.trust == trust)
+        #expect(try await runner.runFixture.report(of: open).state == .killed)
+        #expect(await runner.runFixture.manager.trust == trust)
         #expect(!news.withLock { $0.contains(.callback(1, isKnown: false)) })
         gate.signal()
-        try await requireEventually { runner.world.journal.contains(big.grant.run.text) }
-        #expect(try await runner.world.report(of: big).exit == .code(3))
+        try await requireEventually { runner.runFixture.journal.contains(big.grant.run.text) }
+        #expect(try await runner.runFixture.report(of: big).exit == .code(3))
         try await requireEventually { news.withLock { $0.contains(.callback(1, isKnown: false)) } }
         await runner.end()
     }
@@ -149,7 +151,7 @@ final class BigOrderTests: Sendable {
     )
         async throws
     {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: versions)
+        let runner = try ScriptedRunner(in: folder, on: loop, versions: versions)
         let link = await link(ordering: [])
         let orders = (0..<5).map { _ in order(of: "bank", bytes: 1) }
         let runs = orders.map(\.grant.run)

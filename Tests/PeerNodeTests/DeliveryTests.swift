@@ -54,7 +54,7 @@ final class `A delivery to the runner`: Sendable {
         let runner = try ScriptedRunner(
             in: folder.path("data"),
             on: loop,
-            words: ProtocolVersions(1...2)
+            versions: ProtocolVersions(1...2)
         )
         let link = link(timeLimit: .milliseconds(20))
         await link.open()
@@ -86,10 +86,10 @@ final class `A delivery to the runner`: Sendable {
         let link = link(timeLimit: .seconds(1))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
-        runner.answerNextQuestion()
+        runner.answerNextPing()
         let attempt = await link.deliver(handed)
         #expect(attempt == .hostFailure(.unknown, "the node's runner did not respond").heldUp)
-        #expect(runner.questions.count == 2)
+        #expect(runner.pings.count == 2)
         guard case .deliver(_, let received) = runner.received[0] else {
             Issue.record("it has heard \(runner.received)")
             return
@@ -101,6 +101,10 @@ final class `A delivery to the runner`: Sendable {
 
 @Suite(.tags(.integration))
 final class `The liveness of a runner`: Sendable {
+    // A node checks twice a second.
+    private static let checksBeforePing = 6
+    private static let checksAfterPing = 20
+
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")
     private let link: RunnerConnection
@@ -119,7 +123,7 @@ final class `The liveness of a runner`: Sendable {
 
     deinit { loop.stop() }
 
-    private func looksUntilSilent() async -> Int? {
+    private func checksUntilSilent() async -> Int? {
         for count in 1...100 where await link.checkSilence() { return count }
         return nil
     }
@@ -127,15 +131,15 @@ final class `The liveness of a runner`: Sendable {
     @Test func `is lost ten seconds after a ping, and restored by the reply`() async throws {
         let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
         await link.open()
-        #expect(await looksUntilSilent() == 26)
-        try await requireEventually { runner.questions.count == 1 }
-        runner.sendEvent(.callback(runner.questions[0], isKnown: false))
+        #expect(await checksUntilSilent() == Self.checksBeforePing + Self.checksAfterPing)
+        try await requireEventually { runner.pings.count == 1 }
+        runner.sendEvent(.callback(runner.pings[0], isKnown: false))
         try await requireEventually { await !link.checkSilence() }
         await link.close()
     }
 
     @Test func `is lost if no runner ever starts`() async {
-        #expect(await looksUntilSilent() == 26)
+        #expect(await checksUntilSilent() == Self.checksBeforePing + Self.checksAfterPing)
     }
 }
 

@@ -28,7 +28,7 @@ import Vocabulary
 
     /// Follows while `work` runs.
     private func following(
-        _ holder: any JobListConsumer,
+        _ consumer: any JobListConsumer,
         pageLimit: Int = 1_000,
         _ work: () async throws -> Void
     ) async throws {
@@ -38,7 +38,7 @@ import Vocabulary
         let follower = JobListFollower(
             replica: replica,
             feed: feed,
-            consumer: holder,
+            consumer: consumer,
             me: NodeName("n1"),
             log: log
         )
@@ -58,49 +58,49 @@ import Vocabulary
     @Test func `jobs deleted while the list was unreadable are removed by the next read`()
         async throws
     {
-        let holder = RecordingConsumer()
+        let consumer = RecordingConsumer()
         var list = WrittenList()
         let first = list.write(["a", "b", "c"], calendars: ["x", "y"], isDraining: true)
         #expect(try await replica.apply([first]) == .applied(first.position))
-        try await following(holder) {
+        try await following(consumer) {
             try await requireEventually {
-                let told = await holder.told
-                return told.jobs == ["a", "b", "c"] && told.calendars == ["x", "y"]
-                    && told.isDraining
+                let list = await consumer.list
+                return list.jobs == ["a", "b", "c"] && list.calendars == ["x", "y"]
+                    && list.isDraining
             }
             // A first read has nothing to remove.
-            #expect(await holder.loads == 1)
+            #expect(await consumer.loads == 1)
             // The log that contained the deletions has been compacted.
             var later = WrittenList(after: 40)
             let second = later.write(["b", "d"], calendars: ["y"], isDraining: nil)
             try await replica.install(second.records, at: second.position)
             try await requireEventually {
-                let told = await holder.told
-                return told.jobs == ["b", "d"] && told.calendars == ["y"] && !told.isDraining
+                let list = await consumer.list
+                return list.jobs == ["b", "d"] && list.calendars == ["y"] && !list.isDraining
             }
-            #expect(await holder.loads == 2)
-            #expect(await holder.loadedCalendars == ["y"])
+            #expect(await consumer.loads == 2)
+            #expect(await consumer.loadedCalendars == ["y"])
             let end = later.delete("d")
             _ = try await replica.apply([end])
-            try await requireEventually { await holder.told.jobs == ["b"] }
+            try await requireEventually { await consumer.list.jobs == ["b"] }
         }
     }
 
     @Test func `no job is removed before the list has been read to its end`() async throws {
-        let holder = RecordingConsumer()
+        let consumer = RecordingConsumer()
         let names = (10..<40).map { "job-\($0)" }
         var list = WrittenList()
         let first = list.write(names + ["gone"], calendars: ["x"], isDraining: true)
         _ = try await replica.apply([first])
-        try await following(holder, pageLimit: 3) {
-            try await requireEventually { await holder.told.jobs.count == 31 }
+        try await following(consumer, pageLimit: 3) {
+            try await requireEventually { await consumer.list.jobs.count == 31 }
             var later = WrittenList(after: 40)
             let second = later.write(names, calendars: ["x"], isDraining: true)
             try await replica.install(second.records, at: second.position)
-            try await requireEventually { await holder.told.jobs.count == 30 }
-            #expect(await holder.takenBack == ["gone"])
+            try await requireEventually { await consumer.list.jobs.count == 30 }
+            #expect(await consumer.removedNames == ["gone"])
             #expect(
-                await holder.told
+                await consumer.list
                     == RecordingConsumer.RecordedUpdate(names, ["x"], isDraining: true)
             )
         }
@@ -109,33 +109,33 @@ import Vocabulary
     @Test func `an unreadable edit removes its job until a readable one arrives`()
         async throws
     {
-        let holder = RecordingConsumer()
+        let consumer = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a", "b"], calendars: [], isDraining: nil)])
-        try await following(holder) {
-            try await requireEventually { await holder.told.jobs == ["a", "b"] }
+        try await following(consumer) {
+            try await requireEventually { await consumer.list.jobs == ["a", "b"] }
             _ = try await replica.apply([list.write("a", body: #"{"spec":{"warp":9}}"#)])
-            try await requireEventually { await holder.told.jobs == ["b"] }
+            try await requireEventually { await consumer.list.jobs == ["b"] }
             _ = try await replica.apply([list.write(["a"], calendars: [], isDraining: nil)])
-            try await requireEventually { await holder.told.jobs == ["a", "b"] }
-            #expect(await holder.loads == 1)
+            try await requireEventually { await consumer.list.jobs == ["a", "b"] }
+            #expect(await consumer.loads == 1)
         }
     }
 
     @Test func `of several edits of a job that come at once the last one counts`() async throws {
-        let holder = RecordingConsumer()
+        let consumer = RecordingConsumer()
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a"], calendars: [], isDraining: nil)])
-        try await following(holder) {
-            try await requireEventually { await holder.told.jobs == ["a"] }
+        try await following(consumer) {
+            try await requireEventually { await consumer.list.jobs == ["a"] }
             let batches = [
                 list.write(["brief", "later"], calendars: [], isDraining: nil),
                 list.write("later", body: "unreadable"), list.delete("brief"),
                 list.write(["end"], calendars: [], isDraining: nil),
             ]
             _ = try await replica.apply(batches)
-            try await requireEventually { await holder.told.jobs.contains("end") }
-            #expect(await holder.told.jobs == ["a", "end"])
+            try await requireEventually { await consumer.list.jobs.contains("end") }
+            #expect(await consumer.list.jobs == ["a", "end"])
         }
     }
 
@@ -171,11 +171,11 @@ import Vocabulary
         let closed = try Replica(ReplicaSettings(path: folder + "/closed.db"))
         let feed = ChangeFeed(closed, settings: FeedSettings())
         await closed.close()
-        let holder = RecordingConsumer()
+        let consumer = RecordingConsumer()
         let follower = JobListFollower(
             replica: replica,
             feed: feed,
-            consumer: holder,
+            consumer: consumer,
             me: NodeName("n1"),
             log: log
         )
@@ -187,7 +187,7 @@ import Vocabulary
         }
         running.cancel()
         await running.value
-        #expect(await holder.loads > 1)
+        #expect(await consumer.loads > 1)
         await replica.close()
         try FileManager.default.removeItem(atPath: folder)
     }
@@ -209,8 +209,8 @@ private actor RecordingConsumer: JobListConsumer {
         }
     }
 
-    private(set) var told = RecordedUpdate()
-    private(set) var takenBack: [String] = []
+    private(set) var list = RecordedUpdate()
+    private(set) var removedNames: [String] = []
     private(set) var loads = 0
     /// The calendars that were delivered as part of the whole list.
     private(set) var loadedCalendars: [String] = []
@@ -229,23 +229,23 @@ private actor RecordingConsumer: JobListConsumer {
     }
 
     func load(_ calendars: [CalendarEntry]) {
-        told.calendars.formUnion(calendars.map(\.name.name))
+        list.calendars.formUnion(calendars.map(\.name.name))
         loadedCalendars = calendars.map(\.name.name)
     }
 
     func putCalendars(_ entries: [CalendarEntry]) {
-        told.calendars.formUnion(entries.map(\.name.name))
+        list.calendars.formUnion(entries.map(\.name.name))
     }
 
     func removeCalendars(_ names: [ObjectKey]) {
-        told.calendars.subtract(names.map(\.name))
-        takenBack += names.map(\.name)
+        list.calendars.subtract(names.map(\.name))
+        removedNames += names.map(\.name)
     }
 
     func removeCalendars(allBut kept: Set<ObjectKey>) {
-        let gone = told.calendars.subtracting(kept.map(\.name))
-        told.calendars.subtract(gone)
-        takenBack += gone
+        let gone = list.calendars.subtracting(kept.map(\.name))
+        list.calendars.subtract(gone)
+        removedNames += gone
     }
 
     func load(_ page: JobPage) {
@@ -253,23 +253,23 @@ private actor RecordingConsumer: JobListConsumer {
         put(page.others)
         found.formUnion(page.rows.map(\.uid.uid.text))
         found.formUnion(page.others.map(\.uid.text))
-        told.jobs.formUnion(found)
+        list.jobs.formUnion(found)
         guard page.isLast else { return }
         loads += 1
-        removeJobs(told.jobs.subtracting(found).map { UID($0) })
+        removeJobs(list.jobs.subtracting(found).map { UID($0) })
     }
 
     func put(_ entries: [JobEntry]) {
-        told.jobs.formUnion(entries.map(\.uid.text))
+        list.jobs.formUnion(entries.map(\.uid.text))
     }
 
     func removeJobs(_ uids: [UID]) {
-        told.jobs.subtract(uids.map(\.text))
-        takenBack += uids.map(\.text)
+        list.jobs.subtract(uids.map(\.text))
+        removedNames += uids.map(\.text)
     }
 
     func drain(_ isDraining: Bool) {
-        told.isDraining = isDraining
+        list.isDraining = isDraining
     }
 }
 

@@ -34,8 +34,8 @@ import Vocabulary
         LogCopier.Neighbour(name: NodeName("n2"), address: "127.0.0.1:\(port)")
     }
 
-    /// Runs with a line of output each, which the copier looks after.
-    private func print(_ count: Int, for copier: LogCopier) async throws -> [RunOrder] {
+    /// Makes `count` runs with a line of output each, and has `copier` track them.
+    private func trackRuns(_ count: Int, for copier: LogCopier) async throws -> [RunOrder] {
         var orders: [RunOrder] = []
         for _ in 0..<count {
             let order = RunOrder.shell("true") { $0.keep.age = .seconds(90) }
@@ -53,7 +53,7 @@ import Vocabulary
 
     @Test func `a neighbour that does not respond is not asked again in this round`() async throws {
         let copier = copier()
-        _ = try await print(40, for: copier)
+        _ = try await trackRuns(40, for: copier)
         // Nobody listens there.
         await copier.copyRound(to: neighbour(at: 1))
         #expect(reader.reads <= 8)
@@ -69,7 +69,7 @@ import Vocabulary
             return .json(["end": .integer(page?.end ?? -1)])
         }
         let copier = copier()
-        let orders = try await print(40, for: copier)
+        let orders = try await trackRuns(40, for: copier)
         await copier.copyRound(to: neighbour(at: server.port))
         #expect(queries.withLock { $0 } == Array(repeating: "90", count: 40))
         let before = reader.reads
@@ -79,12 +79,14 @@ import Vocabulary
         _ = try await reader.logs.append([more], to: orders[7].grant.run)
         try await reader.logs.close(orders[9].grant.run)
         await copier.copyRound(to: neighbour(at: server.port))
+        // Only the log that grew and the one that was closed are sent again.
         #expect(queries.withLock { $0.count } == 42)
         // What grew is read once more, to see that there is no more of it.
         #expect(reader.reads <= before + 3)
         server.stop()
     }
 
+    /// `expected` has the number of logs in each request's batch; 0 is a log that is sent alone.
     @Test(arguments: [(501, true, [500, 1]), (3, false, [3, 0, 0, 0])])
     func `short logs are batched, but sent one by one to an older release`(
         count: Int,
@@ -101,7 +103,7 @@ import Vocabulary
                 ? .json(["end": 2]) : HTTPResponse(status: 404, headers: [], body: .bytes([]))
         }
         let copier = copier()
-        for order in try await print(count, for: copier) {
+        for order in try await trackRuns(count, for: copier) {
             try await reader.logs.close(order.grant.run)
         }
         // Nobody listens there, so all are left for the next turn.
@@ -120,7 +122,7 @@ import Vocabulary
                 ? .json(["end": 2]) : HTTPResponse(status: 503, headers: [], body: .bytes([]))
         }
         let copier = copier(beside: neighbour(at: server.port))
-        try await reader.logs.close(print(1, for: copier)[0].grant.run)
+        try await reader.logs.close(trackRuns(1, for: copier)[0].grant.run)
         copier.track(.shell("true"))
         await copier.finish(within: .seconds(600))
         let count = requests.load(ordering: .relaxed)
@@ -152,6 +154,7 @@ import Vocabulary
         }
         let sent = Set(pending.beginRound(to: NodeName("n2")).keys)
         try await own.add(logs)
+        // Of the 100 logs, the quiet job's, the failed one and the busy job's newest five stay.
         #expect(try await own.prune(NodeRetention().policy(at: SystemClock.wall)).count == 93)
         let kept = try await own.storedLengths(of: runs).keys
         #expect(sent == Set(kept).union([open]))

@@ -10,21 +10,24 @@ import Vocabulary
 @Suite struct LogRepairTests {
     private let run = RunID("R")
 
-    private func holdings(_ word: Substring) -> ProcessResources {
+    private func holdings(_ word: Substring) -> Holdings {
         switch word {
-        case "all": ProcessResources(lengths: [run: LogLength(end: 9, isComplete: true)])
-        case "open": ProcessResources(lengths: [run: LogLength(end: 9, isComplete: false)])
-        case "cut": ProcessResources(lengths: [run: LogLength(end: 4, isComplete: true)])
+        case "all": Holdings(lengths: [run: LogLength(end: 9, isComplete: true)])
+        case "open": Holdings(lengths: [run: LogLength(end: 9, isComplete: false)])
+        case "cut": Holdings(lengths: [run: LogLength(end: 4, isComplete: true)])
         case "full":
-            ProcessResources(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 50)))
+            Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 50)))
         case "full-of-older":
-            ProcessResources(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 49)))
+            Holdings(cutoff: LogCutoff(tenant: "a", time: Instant(unixSeconds: 49)))
         case "full-of-others":
-            ProcessResources(cutoff: LogCutoff(tenant: "b", time: Instant(unixSeconds: 50)))
-        default: ProcessResources()
+            Holdings(cutoff: LogCutoff(tenant: "b", time: Instant(unixSeconds: 50)))
+        default: Holdings()
         }
     }
 
+    /// Each case has what the nodes hold, a word for each, and the number of holders wanted.
+    ///
+    /// It expects the number of missing holders, and the indices of the nodes that get a copy.
     @Test(
         arguments: [
             ("none all", 1, 0, ""), ("none none", 1, 1, "0"), ("none none none", 2, 2, "01"),
@@ -43,7 +46,7 @@ import Vocabulary
             (node: NodeName("\($0.offset)"), holdings: holdings($0.element))
         }
         for answer in answers {
-            #expect(ProcessResources(answer.holdings.value) == answer.holdings)
+            #expect(Holdings(answer.holdings.value) == answer.holdings)
         }
         for waits in [false, true] {
             let decision = HolderSurvey(wanted: wanted, answers: answers, awaitsCandidate: waits)
@@ -77,6 +80,7 @@ import Vocabulary
         }
     }
 
+    /// `sizes` has the number of nodes at the last repair, and then after each change.
     @Test(
         arguments: [
             ([2, 3], 0, false), ([2, 3], 1, true), ([1, 2], 0, true), ([2, 3, 2], 0, true),
@@ -94,6 +98,7 @@ import Vocabulary
 
     @Test func `each absence of a node gets one grace period`() {
         var tracker = CandidateTracker(grace: .seconds(300))
+        // Each step has a second, the number of absent nodes, and whether any is still waited for.
         let steps: [(Int, Int, Bool)] = [
             (0, 1, true), (299, 1, true), (300, 1, false), (400, 2, true), (700, 2, false),
             (701, 0, false), (702, 1, true),

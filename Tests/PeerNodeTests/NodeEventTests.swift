@@ -25,7 +25,7 @@ import Vocabulary
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    /// All parts of a node, which asks `store` instead of its own; `runner`: another one.
+    /// Returns the parts of a node that uses the test's `store`, and `runner` if one is given.
     private func parts(runner: RunnerConnection? = nil) async throws -> NodeContext {
         let name = NodeName("n1")
         try FileStore.makeFolder(folder)
@@ -47,9 +47,9 @@ import Vocabulary
     }
 
     /// Forwards events while `work` runs.
-    private func carrying(_ work: (NodeContext) async throws -> Void) async throws {
+    private func whileRoutingEvents(_ work: (NodeContext) async throws -> Void) async throws {
         let parts = try await parts()
-        let carrying = Task { await parts.routeEvents() }
+        let routing = Task { await parts.routeEvents() }
         defer {
             store.gate.open()
             parts.eventQueue.close()
@@ -57,7 +57,7 @@ import Vocabulary
         try await work(parts)
         store.gate.open()
         parts.eventQueue.close()
-        await carrying.value
+        await routing.value
         parts.loop.stop()
     }
 
@@ -67,7 +67,7 @@ import Vocabulary
     }
 
     @Test func `a trust update overtakes a slow read of pending starts`() async throws {
-        try await carrying { parts in
+        try await whileRoutingEvents { parts in
             let pendingStarts = NodeEvent.gossip(.signal(.pendingStarts, from: NodeName("n2")))
             parts.eventQueue.post(pendingStarts)
             try await requireEventually { store.asked == 1 }
@@ -82,7 +82,7 @@ import Vocabulary
     }
 
     @Test func `a trust update overtakes a session's note that waits for the store`() async throws {
-        try await carrying { parts in
+        try await whileRoutingEvents { parts in
             trust(parts, for: .zero)
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }
@@ -92,7 +92,7 @@ import Vocabulary
     @Test func `a failed write of the session file is retried at the next renewal`() async throws {
         store.failures.withLock { $0 = 1 }
         store.gate.open()
-        try await carrying { parts in
+        try await whileRoutingEvents { parts in
             trust(parts, for: .seconds(3_600))
             try await requireEventually { store.failures.withLock { $0 } == 0 }
             #expect(!FileStore.exists(folder + "/session"))
@@ -117,7 +117,7 @@ import Vocabulary
 
     @Test func `the end of a forgotten run reaches the completions through the queue`() async throws
     {
-        try await carrying { parts in
+        try await whileRoutingEvents { parts in
             let end = Completion(
                 run: RunID("R"),
                 fence: FencingToken(1),

@@ -12,17 +12,19 @@ private let term = Duration.seconds(10)
 
 private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) }
 
+/// With a term of 10 s, a renewal or a round of promises is good for 6 s, and peers are asked 3 s
+/// into that time.
 @Suite struct `The extension in an outage` {
     private let peers = [first: NodeName("n1"), second: NodeName("n2")]
     private var outage = OutageExtension(term: term, renewedAt: .boot)
 
-    private mutating func list(_ live: [SessionID: NodeName], isStored: Bool = true) {
+    private mutating func storePeerList(_ live: [SessionID: NodeName], isStored: Bool = true) {
         #expect(outage.record(live: live)?.sessions == Set(live.keys))
         outage.finishWriting(hasSucceeded: isStored)
     }
 
     @Test mutating func `needs the promise of every peer, and counts from the request`() {
-        list(peers)
+        storePeerList(peers)
         #expect(outage.nextQuestion(after: at(1)) == at(3))
         #expect(outage.ask(at: at(3)) == [NodeName("n1"), NodeName("n2")])
         outage.recordPromise(by: first, askedAt: at(3), at: at(4))
@@ -33,33 +35,33 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
     }
 
     @Test mutating func `is not resumed once it has lapsed`() {
-        list(peers)
+        storePeerList(peers)
         for peer in peers.keys { outage.recordPromise(by: peer, askedAt: at(5), at: at(6)) }
         #expect(outage.until == at(6) && outage.nextQuestion(after: at(6)) == nil)
     }
 
     @Test mutating func `needs a list in the store`() {
-        list([:], isStored: false)
+        storePeerList([:], isStored: false)
         #expect(outage.nextQuestion(after: at(3)) == nil)
     }
 
     @Test mutating func `still needs a peer that the stored list may name`() {
-        list(peers)
-        list([first: NodeName("n1")], isStored: false)
+        storePeerList(peers)
+        storePeerList([first: NodeName("n1")], isStored: false)
         outage.recordPromise(by: first, askedAt: at(3), at: at(3))
         #expect(outage.until == at(6))
     }
 
     @Test mutating func `lists no new peer before the next renewal`() {
-        list([:])
+        storePeerList([:])
         #expect(outage.ask(at: at(3)).isEmpty)
         #expect(outage.record(live: peers) == nil)
         outage.recordRenewal(sentAt: at(4))
-        list(peers)
+        storePeerList(peers)
     }
 
     @Test mutating func `ends five minutes after the last renewal`() {
-        list([:])
+        storePeerList([:])
         for second in 1...400 where outage.nextQuestion(after: at(second)) == at(second) {
             #expect(outage.ask(at: at(second)).isEmpty)
         }
@@ -67,6 +69,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
     }
 }
 
+/// A negative age is the time still to wait; a promise holds for 12 s, which is 1.2 terms.
 @Suite struct `The takeover of an ended session` {
     private var rule = modified(TakeoverRule(startedAt: .boot)) { $0.ownSessions = [ours] }
     private let listing = PeerList(term: term, sessions: [ours])
@@ -90,6 +93,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
     @Test mutating func `outlasts every extension if this node was not on the list`() {
         let list = PeerList(term: term, sessions: [second])
+        // That is 1.2 times the longest extension of 300 s.
         #expect(rule.age(of: first, with: list, at: at(60)) == .seconds(-360))
         #expect(rule.age(of: first, with: list, at: at(420)) == .zero)
     }

@@ -26,6 +26,7 @@ import Vocabulary
     }
 
     @Test mutating func `retries a Pod with growing back-off, which is eventually reset`() {
+        // The pause doubles from 15 s up to a minute.
         #expect(adoptionTimes(in: 0..<250) == [0, 15, 45, 105, 165, 225])
         #expect(adoptionTimes(in: 2_000..<2_020) == [2_000, 2_015])
     }
@@ -43,10 +44,10 @@ import Vocabulary
     }
 
     @Test mutating func `hands Pods over after three unanswered probes in a row`() {
-        let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
+        let handsOver = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
             adoptionPolicy.recordProbe(silent: [cluster])
             return adoptionPolicy.shouldHandOver(of: run, in: "prod")
         }
-        #expect(options == [false, false, false, false, false, true, false])
+        #expect(handsOver == [false, false, false, false, false, true, false])
     }
 }

@@ -123,6 +123,7 @@ import Vocabulary
             ]
             return PodState(["metadata": metadata, "status": ["phase": "Failed"]])
         }
+        // The job b has 21 Pods, of which number 1 expires first.
         #expect(PodSweep.surplus(of: pods) == ["1"])
     }
 

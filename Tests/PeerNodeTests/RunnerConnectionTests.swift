@@ -19,7 +19,7 @@ import Vocabulary
 final class RunnerLinkTests: Sendable {
     let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     let loop = EventLoop(name: "node")
-    let told = Mutex<[RunnerConnection.Update]>([])
+    let updates = Mutex<[RunnerConnection.Update]>([])
 
     deinit {
         loop.stop()
@@ -27,7 +27,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     private var reports: [RunReport] {
-        told.withLock { $0 }.flatMap {
+        updates.withLock { $0 }.flatMap {
             if case .reports(let ended) = $0 { ended } else { [RunReport]() }
         }
     }
@@ -40,7 +40,7 @@ final class RunnerLinkTests: Sendable {
             log: DaemonLog(name: "test", minimumLevel: .error),
             timeout: timeLimit,
             launch: { _ in nil },
-            notify: { [self] news in told.withLock { $0.append(news) } }
+            notify: { [self] news in updates.withLock { $0.append(news) } }
         )
         await link.open()
         await link.rely(on: .inAnHour)
@@ -56,9 +56,9 @@ final class RunnerLinkTests: Sendable {
         await link.start(order)
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(3)])
-        #expect(runner.world.journal == [order.grant.run.text])
+        #expect(runner.runFixture.journal == [order.grant.run.text])
         await link.acknowledge([order.grant.run])
-        try await requireEventually { runner.world.journal.isEmpty }
+        try await requireEventually { runner.runFixture.journal.isEmpty }
         await runner.end()
     }
 
@@ -100,7 +100,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of a later release serves a node of this one`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...7))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...7))
         let link = await link()
         await link.start(RunOrder.shell("exit 3"))
         try await requireEventually { !reports.isEmpty }
@@ -140,7 +140,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner of release 0.2.0 is not given a template that it cannot fill`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...2))
         let link = await link()
         var task = ShellTask(command: "exit 3")
         task.environment["NOTE"] = "{{json.parameters.note}}"
@@ -153,7 +153,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of release 0.2.0 is given no job that it could not read`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...2))
         let link = await link()
         await link.start(.order(.container(ContainerTask(image: .placeholder))))
         await link.start(.shell("true") { $0.flow.cooldown = .seconds(5) })
@@ -163,7 +163,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of release 0.2.0 is not given a script`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...2))
         let link = await link()
         await link.start(.order(.shell(ShellTask(script: "#!/bin/sh\n"))))
         try await requireEventually { !reports.isEmpty }
@@ -174,7 +174,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner of release 0.2.0 is given nothing that names a stored secret`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...2))
         let link = await link()
         await link.start(
             .order(.shell(ShellTask(command: "true"))) { $0.secrets["A"] = .stored("a") }
@@ -213,7 +213,10 @@ final class RunnerLinkTests: Sendable {
         async throws
     {
         let next = runnerProtocolVersions.newest + 1
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(next...next))
+        let runner = try await RunnerFixture(
+            folder: folder,
+            versions: ProtocolVersions(next...next)
+        )
         let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
@@ -236,11 +239,11 @@ final class RunnerLinkTests: Sendable {
         let gate = folder + "/gate"
         let order = RunOrder.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4")
         await link.start(order)
-        try await requireEventually { await !runner.world.manager.active.isEmpty }
-        await runner.cut()
+        try await requireEventually { await !runner.runFixture.manager.active.isEmpty }
+        await runner.closeServer()
         #expect(FileManager.default.createFile(atPath: gate, contents: nil))
-        try await requireEventually { await runner.world.manager.active.isEmpty }
-        try await runner.fix()
+        try await requireEventually { await runner.runFixture.manager.active.isEmpty }
+        try await runner.openServer()
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(4)])
         #expect(await link.runs.isEmpty)
@@ -255,7 +258,7 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder, service: service)
         let former = await link()
         await former.start(.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4"))
-        try await requireEventually { await !runner.world.manager.active.isEmpty }
+        try await requireEventually { await !runner.runFixture.manager.active.isEmpty }
         await former.close()
         try FileStore.rewrite(replaced, with: [])
         let link = await link()
@@ -270,7 +273,7 @@ final class RunnerLinkTests: Sendable {
             token: "",
             outcome: try CallbackOutcome(body: Array(#"{"state":"failed"}"#.utf8))
         )
-        #expect(await runner.world.manager.active.isEmpty && reports.count == 2)
+        #expect(await runner.runFixture.manager.active.isEmpty && reports.count == 2)
         #expect(await link.runs == [late.grant.run])
         await link.close()
         await runner.end()
@@ -279,7 +282,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `an order that a runner never received is resent`() async throws {
         let first = try await RunnerFixture(folder: folder)
         let link = await link()
-        await first.cut()
+        await first.closeServer()
         let order = RunOrder.shell("exit 5")
         await link.start(order)
         await first.end()
@@ -367,12 +370,12 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         await link.start(.order(.worker(WorkerTask(app: "billing", handler: "close"))))
-        try await requireEventually { await !runner.world.manager.active.isEmpty }
+        try await requireEventually { await !runner.runFixture.manager.active.isEmpty }
         let stopping = Task { await link.stop(grace: .seconds(3_600)) }
-        try await requireEventually { await runner.world.manager.isStopping }
+        try await requireEventually { await runner.runFixture.manager.isStopping }
         let trust = SessionTrust.of(SessionID(7), for: .seconds(1))
         await link.rely(on: trust)
-        await runner.cut()
+        await runner.closeServer()
         await stopping.value
         #expect(SystemClock.monotonic > trust.until)
         await runner.end()
@@ -386,9 +389,9 @@ final class RunnerLinkTests: Sendable {
         await former.start(open)
         try await requireEventually { reports.count == 1 }
         await former.close()
-        told.withLock { $0 = [] }
+        updates.withLock { $0 = [] }
         let next = await link()
-        let known = told.withLock { $0 }.flatMap { news -> [RunID] in
+        let known = updates.withLock { $0 }.flatMap { news -> [RunID] in
             if case .known(let orders) = news { orders.map(\.grant.run) } else { [] }
         }
         #expect(Set(known) == [ended.grant.run, open.grant.run])
@@ -403,47 +406,47 @@ final class RunnerLinkTests: Sendable {
 
 /// A runner in this process.
 final class RunnerFixture: Sendable {
-    let world: RunFixture
+    let runFixture: RunFixture
     private let relay: ReportRelay
-    private let words: ProtocolVersions
+    private let versions: ProtocolVersions
     private let service: RunnerService?
 
     init(
         folder: String,
-        words: ProtocolVersions = runnerProtocolVersions,
+        versions: ProtocolVersions = runnerProtocolVersions,
         service: RunnerService? = nil
     ) async throws {
         self.service = service
-        self.words = words
+        self.versions = versions
         let relay = ReportRelay()
         self.relay = relay
-        world = try RunFixture(folder: folder, also: { relay.forwardReport($0) })
+        runFixture = try RunFixture(folder: folder, also: { relay.forwardReport($0) })
         try FileManager.default.createDirectory(
             atPath: folder + "/runner",
             withIntermediateDirectories: true
         )
-        try await fix()
+        try await openServer()
     }
 
     /// Starts a runner server for the manager.
-    func fix() async throws {
-        var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
-        settings.protocolVersions = words
+    func openServer() async throws {
+        var settings = RunnerSettings(name: NodeName("n1"), dataFolder: runFixture.folder)
+        settings.protocolVersions = versions
         settings.service = service
         let runnerServer = RunnerServer(
-            loop: world.loop,
+            loop: runFixture.loop,
             settings: settings,
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
         relay.runnerServer = runnerServer
-        try await runnerServer.open(world.manager)
+        try await runnerServer.open(runFixture.manager)
     }
 
     /// Closes the server, so that the runner is unreachable but keeps running.
-    func cut() async {
+    func closeServer() async {
         await relay.runnerServer?.close()
         relay.runnerServer = nil
-        try? FileManager.default.removeItem(atPath: world.folder + "/runner/door")
+        try? FileManager.default.removeItem(atPath: runFixture.folder + "/runner/door")
     }
 
     var runnerServer: RunnerServer? { relay.runnerServer }
@@ -455,8 +458,8 @@ final class RunnerFixture: Sendable {
     }
 
     func end() async {
-        await world.manager.stopAll(grace: .zero)
-        await cut()
+        await runFixture.manager.stopAll(grace: .zero)
+        await closeServer()
     }
 }
 

@@ -56,7 +56,7 @@ final class RunnerHoldTests {
     @Test(arguments: [false, true])
     func `an unrecorded end keeps the session for its term`(runnerLeavesFirst: Bool) async throws {
         _ = try await runToItsEnd()
-        if runnerLeavesFirst { await runner.cut() }
+        if runnerLeavesFirst { await runner.closeServer() }
         let term = try await termWithoutNode()
         #expect(!term.hasPassed(at: trust.until))
         #expect(term.hasPassed(at: trust.until.advanced(by: trust.grace)))
@@ -91,7 +91,7 @@ final class RunnerHoldTests {
 
     @Test func `a recorded end delays no takeover`() async throws {
         try await link.acknowledge([runToItsEnd()])
-        try await requireEventually { runner.world.journal.isEmpty }
+        try await requireEventually { runner.runFixture.journal.isEmpty }
         #expect(try await termWithoutNode().hasPassed(at: SystemClock.monotonic))
     }
 

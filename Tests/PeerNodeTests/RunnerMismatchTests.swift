@@ -59,10 +59,17 @@ final class RunnerLagTests: Sendable {
         version: Int64,
         mismatch: RunnerMismatch?
     ) async throws {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...version))
-        let lag = mismatch == .olderRelease(canIsolateTenants: true) ? nil : mismatch
-        let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }
+        let runner = try await RunnerFixture(
+            folder: folder,
+            versions: ProtocolVersions(1...version)
+        )
+        // An older runner that can isolate tenants is reported, but still gets runs.
+        let blockingMismatch = mismatch == .olderRelease(canIsolateTenants: true) ? nil : mismatch
+        let link = await link {
+            if blockingMismatch != nil { $0.ruleFile = "/etc/rota/teams.rule" }
+        }
         #expect(await link.mismatch == mismatch)
+        // The first run starts before the rule mentions tenants, and so is never refused.
         await link.start(.shell("exit 3"))
         hasTenantLines.withLock { $0 = true }
         let late = RunOrder.shell("exit 3")
@@ -71,7 +78,8 @@ final class RunnerLagTests: Sendable {
         let unstarted = reports.withLock { $0 }.filter { $0.exit == nil }
         #expect(
             unstarted.map(\.reason)
-                == [lag.map { "not started: " + $0.refusal(at: late.node) }].compactMap(\.self)
+                == [blockingMismatch.map { "not started: " + $0.refusal(at: late.node) }]
+                .compactMap(\.self)
         )
         #expect(unstarted.allSatisfy { $0.run == late.grant.run && $0.state == .returned })
         await link.close()
@@ -80,14 +88,14 @@ final class RunnerLagTests: Sendable {
 
     @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
     func `a run reports that its runner is too old to honour a shebang line`(
-        words: ProtocolVersions
+        versions: ProtocolVersions
     ) async throws {
-        let runner = try await RunnerFixture(folder: folder, words: words)
+        let runner = try await RunnerFixture(folder: folder, versions: versions)
         let link = await link { _ in }
         await link.start(.shell("#!/bin/bash\ntrue"))
         try await requireEventually { reports.withLock(\.count) == 1 }
         let result = reports.withLock { $0[0].results["rota_interpreter"] }
-        #expect((result == nil) == (words == runnerProtocolVersions))
+        #expect((result == nil) == (versions == runnerProtocolVersions))
         await link.close()
         await runner.end()
     }
@@ -96,7 +104,11 @@ final class RunnerLagTests: Sendable {
     func `an idle runner of an older release is replaced, and orders wait for the next`(
         version: Int64
     ) async throws {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...version))
+        let runner = try ScriptedRunner(
+            in: folder,
+            on: loop,
+            versions: ProtocolVersions(1...version)
+        )
         hasTenantLines.withLock { $0 = true }
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
@@ -118,7 +130,7 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test func `a kill and a mail that come between two runners are not lost`() async throws {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
+        let runner = try ScriptedRunner(in: folder, on: loop, versions: ProtocolVersions(1...2))
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
         await link.start(order)
@@ -141,9 +153,9 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test func `a busy runner stays until the store has the end of its last run`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...2))
         let order = RunOrder.shell("sleep 60")
-        await runner.world.manager.start(order)
+        await runner.runFixture.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }
         await link.acknowledge([RunID("01X")])
         #expect(await link.isReady)

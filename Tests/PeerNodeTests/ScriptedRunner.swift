@@ -9,8 +9,8 @@ final class ScriptedRunner: Sendable {
     private struct State {
         var channel: LineChannel?
         var received: [RunnerRequest] = []
-        var words: ProtocolVersions
-        var answersNextQuestion = false
+        var versions: ProtocolVersions
+        var answersNextPing = false
     }
 
     private let state: Mutex<State>
@@ -26,17 +26,17 @@ final class ScriptedRunner: Sendable {
     }
 
     /// The numbers of the pings that it has received.
-    var questions: [Int64] {
+    var pings: [Int64] {
         received.compactMap { if case .ping(let number) = $0 { number } else { nil } }
     }
 
     init(
         in folder: String,
         on loop: EventLoop,
-        words: ProtocolVersions = runnerProtocolVersions
+        versions: ProtocolVersions = runnerProtocolVersions
     ) throws {
         self.loop = loop
-        state = Mutex(State(words: words))
+        state = Mutex(State(versions: versions))
         try FileStore.makeFolder(RunnerFile.folder(in: folder))
         let listener = try Socket.listener(
             in: RunnerFile.folder(in: folder),
@@ -61,23 +61,23 @@ final class ScriptedRunner: Sendable {
     }
 
     /// Makes it answer the next ping on receipt, without waiting for the test.
-    func answerNextQuestion() {
-        state.withLock { $0.answersNextQuestion = true }
+    func answerNextPing() {
+        state.withLock { $0.answersNextPing = true }
     }
 
     /// The next node meets a runner of this release.
     func upgrade() {
-        state.withLock { $0.words = runnerProtocolVersions }
+        state.withLock { $0.versions = runnerProtocolVersions }
     }
 
     private func take(_ request: RunnerRequest) {
         if case .ping(let number) = request,
-            state.withLock({ exchange(&$0.answersNextQuestion, with: false) })
+            state.withLock({ exchange(&$0.answersNextPing, with: false) })
         {
             sendEvent(.callback(number, isKnown: false))
         }
         guard case .hello = request else { return state.withLock { $0.received.append(request) } }
-        sendEvent(.hello(state.withLock(\.words)))
+        sendEvent(.hello(state.withLock(\.versions)))
         sendEvent(.ready)
     }
 }

@@ -5,12 +5,13 @@ import Vocabulary
 
 @testable import PeerNode
 
+/// The term is 10 s: a node trusts its session for 6 s, and others may expire it after 12 s.
 @Suite struct `A node's session` {
     let ours = SessionID(7)
     let theirs = SessionID(8)
     let beat = Beat(3)
 
-    private var live: SessionMachine {
+    private var machineWithSession: SessionMachine {
         var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = machine.handle(.start, at: .boot)
         _ = machine.handle(.opened(ours, sentAt: .boot), at: .boot + .milliseconds(5))
@@ -62,7 +63,7 @@ import Vocabulary
     }
 
     @Test func `is renewed every quarter of its term`() {
-        var machine = live
+        var machine = machineWithSession
         let due = MonotonicInstant.boot + .milliseconds(2_505)
         #expect(machine.handle(.deadlineReached, at: due).contains(.renew(ours)))
         #expect(
@@ -72,7 +73,7 @@ import Vocabulary
     }
 
     @Test func `sends no third renewal before one is answered`() {
-        var machine = live
+        var machine = machineWithSession
         var renewals = 0
         for second in 1...30 {
             let actions = machine.handle(.deadlineReached, at: .boot + .seconds(second))
@@ -82,7 +83,7 @@ import Vocabulary
     }
 
     @Test func `ends at once when the store says so, and a new one follows`() {
-        var machine = live
+        var machine = machineWithSession
         #expect(
             machine.handle(.renewFailed(ours, isLost: true), at: .boot + .seconds(3))
                 == [.trust(nil, until: nil), .open]
@@ -90,7 +91,7 @@ import Vocabulary
     }
 
     @Test func `is kept through a failure that may be a lost response`() {
-        var machine = live
+        var machine = machineWithSession
         #expect(machine.handle(.renewFailed(ours, isLost: false), at: .boot + .seconds(3)).isEmpty)
     }
 
@@ -124,7 +125,7 @@ import Vocabulary
     }
 
     @Test func `requests one wake-up at a time, however often it is prompted`() {
-        var machine = live
+        var machine = machineWithSession
         var wakes: [MonotonicInstant] = []
         func take(_ actions: [SessionMachine.Action]) {
             for case .wake(let instant) in actions { wakes.append(instant) }
@@ -143,7 +144,7 @@ import Vocabulary
     }
 
     @Test func `declares another dead only after 1.2 terms without a heartbeat`() {
-        var machine = live
+        var machine = machineWithSession
         for second in 1...13 {
             #expect(machine.renewAndObserve(view(beat), at: .boot + .seconds(second)).isEmpty)
         }
@@ -154,7 +155,7 @@ import Vocabulary
     }
 
     @Test func `restarts the count after an outage, in which no node could renew`() {
-        var machine = live
+        var machine = machineWithSession
         for second in 1...5 {
             _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
         }
@@ -170,7 +171,7 @@ import Vocabulary
     }
 
     @Test func `counts no time in which the store answered reads and took no writes`() {
-        var machine = live
+        var machine = machineWithSession
         var newcomer = SessionMachine(settings: SessionSettings(), at: .boot)
         _ = newcomer.handle(.start, at: .boot)
         _ = newcomer.handle(.openFailed, at: .boot)
@@ -185,7 +186,7 @@ import Vocabulary
     }
 
     @Test func `restarts the count when another session's heartbeat advances`() {
-        var machine = live
+        var machine = machineWithSession
         _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(1))
         _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(7))
         for second in 12...24 {
@@ -195,7 +196,7 @@ import Vocabulary
     }
 
     @Test func `does not wait for another whose process is gone`() {
-        var machine = live
+        var machine = machineWithSession
         #expect(
             machine.handle(.observed([view(beat, isGone: true)]), at: .boot + .seconds(1))
                 == [.expire(theirs, observed: beat)]
@@ -203,7 +204,7 @@ import Vocabulary
     }
 
     @Test func `completes a takeover that another node left unfinished`() {
-        var machine = live
+        var machine = machineWithSession
         let dead = view(beat, isLive: false, openRuns: 2)
         #expect(machine.handle(.observed([dead]), at: .boot + .seconds(1)) == [.takeOver(theirs)])
         #expect(machine.takeoverAge(of: theirs, with: nil, at: .boot + .seconds(1)) == .zero)

@@ -49,18 +49,18 @@ private final class ExporterFixture: Sendable {
 }
 
 @Suite struct `The exporter of spans` {
-    private let world = ExporterFixture()
+    private let fixture = ExporterFixture()
 
     @Test func `keeps what a collector cannot take now, and reads each record once`() async {
-        let exporter = world.exporter()
+        let exporter = fixture.exporter()
         for number in 0..<501 { exporter.add(ended: RunID("r\(number)")) }
         for status in [nil, 503, 200] {
-            world.answer.withLock { $0 = status.map { ($0, "") } }
+            fixture.answer.withLock { $0 = status.map { ($0, "") } }
             #expect(await exporter.flush() == (status == 200))
             #expect((exporter.failure == nil) == (status == 200))
         }
         #expect(exporter.counts == SpanExporter.Counts(sent: 501))
-        #expect(world.reads.withLock { $0 } == 501)
+        #expect(fixture.reads.withLock { $0 } == 501)
     }
 
     @Test(arguments: [
@@ -71,18 +71,23 @@ private final class ExporterFixture: Sendable {
         _ body: String,
         _ sent: Int
     ) async {
-        let exporter = world.exporter()
+        let exporter = fixture.exporter()
+        // Only a and b give a span.
         for name in ["a", "pruned", "damaged", "taken over", "b"] {
             exporter.add(ended: RunID(name))
         }
-        world.answer.withLock { $0 = (status, body) }
+        fixture.answer.withLock { $0 = (status, body) }
         #expect(await exporter.flush())
         #expect(exporter.counts == SpanExporter.Counts(sent: sent, dropped: 2 - sent))
-        #expect(exporter.failure?.hasSuffix("\(status) \(body)") == (sent < 2 ? true : nil))
+        if sent < 2 {
+            #expect(exporter.failure?.hasSuffix("\(status) \(body)") == true)
+        } else {
+            #expect(exporter.failure == nil)
+        }
     }
 
     @Test func `holds no more than its limit`() {
-        let exporter = world.exporter()
+        let exporter = fixture.exporter()
         for _ in 0...SpanExporter.queueLimit { exporter.add(ended: RunID("a")) }
         #expect(
             exporter.counts == SpanExporter.Counts(waiting: SpanExporter.queueLimit, dropped: 1)

@@ -33,6 +33,8 @@ import Testing
     @Test func `loses log lines, which are counted and reported once`() async throws {
         let queue = LogQueue(descriptor: writing)
         let line = Array(repeating: UInt8(ascii: "x"), count: 1_024)
+        // Nobody reads the pipe yet. `add` returns 0, except for the first line accepted after a
+        // gap, when it returns the number of lines in that gap.
         #expect((0..<2_000).map { _ in queue.add(line) }.allSatisfy { $0 == 0 })
         let dropped = queue.dropped
         #expect((800..<1_000).contains(dropped))

@@ -149,6 +149,7 @@ final class ChildProcessTests: Sendable {
         #expect(refusal(command) == .noSuchDirectory("/etc/passwd"))
         command.directory = nil
         command.arguments = [String(repeating: "x", count: 200_000)]
+        // The size includes "/bin/true", and a zero byte after each of the two words.
         #expect(refusal(command) == .tooLarge(bytes: 200_011))
         command.arguments = ["a\0b"]
         #expect(refusal(command).map { "\($0)" }?.contains("zero byte") == true)

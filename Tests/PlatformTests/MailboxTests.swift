@@ -51,6 +51,7 @@ import Testing
                 }
             }
         }
+        // Every item was read on the loop, and before that call had its turn.
         #expect(seen.withLock { $0 } == [0])
     }
 

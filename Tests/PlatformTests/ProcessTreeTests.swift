@@ -4,7 +4,7 @@ import Platform
 import Testing
 
 @Suite struct ProcessTreeTests {
-    /// Children of 10 whose parents are gone; 100 leads the run in question, 200 another one.
+    /// The process that adopts orphans; 100 leads the run in question, and 200 another one.
     static let reaper: Int32 = 10
     let mark = ProcessMarker("01RUN")
     let otherMark = ProcessMarker("01OTHER")
@@ -27,7 +27,10 @@ import Testing
         )
     }
 
-    func look(_ entries: [ProcessEntry], marks: [Int32: ProcessMarker] = [:]) -> ProcessSnapshot {
+    func makeSnapshot(
+        _ entries: [ProcessEntry],
+        marks: [Int32: ProcessMarker] = [:]
+    ) -> ProcessSnapshot {
         ProcessSnapshot(reaper: Self.reaper, marker: { marks[$0.processID] }, entries: { entries })
     }
 
@@ -37,7 +40,7 @@ import Testing
 
     @Test func `the session belongs to the run, including orphaned processes`() {
         var tree = ProcessTree(session: 100)
-        let snapshot = look([
+        let snapshot = makeSnapshot([
             entry(100, in: 100, of: 10), entry(101, in: 100, of: 100), entry(102, in: 100, of: 1),
             entry(103, in: 100, of: 100, isZombie: true), entry(200, in: 200, of: 10),
             entry(201, in: 200, of: 200), entry(10, in: 10, of: 1),
@@ -48,7 +51,7 @@ import Testing
 
     @Test func `a process that left the session belongs to the run while a parent does`() {
         var tree = ProcessTree(session: 100)
-        let snapshot = look([
+        let snapshot = makeSnapshot([
             entry(100, in: 100, of: 10), entry(110, in: 110, of: 100),
             entry(111, in: 111, of: 110), entry(112, in: 110, of: 111),
         ])
@@ -57,7 +60,7 @@ import Testing
 
     @Test func `an orphan belongs to the run whose mark it carries, with its descendants`() {
         var tree = ProcessTree(session: 100, marker: mark)
-        let snapshot = look(
+        let snapshot = makeSnapshot(
             [
                 entry(100, in: 100, of: 10, isZombie: true), entry(110, in: 110, of: 10),
                 entry(111, in: 111, of: 110), entry(120, in: 120, of: 10),
@@ -70,7 +73,7 @@ import Testing
 
     @Test func `a mark counts only where orphans are reparented`() {
         var tree = ProcessTree(session: 100, marker: mark)
-        let snapshot = look(
+        let snapshot = makeSnapshot(
             [entry(100, in: 100, of: 10), entry(150, in: 150, of: 1)],
             marks: [100: mark, 150: mark]
         )
@@ -79,9 +82,9 @@ import Testing
 
     @Test func `a process that was seen once is tracked without mark, parent or session`() {
         var tree = ProcessTree(session: 100, marker: mark)
-        let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
+        let before = makeSnapshot([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
-        let after = look([
+        let after = makeSnapshot([
             entry(100, in: 100, of: 10, isZombie: true), entry(110, in: 110, of: 10),
             entry(112, in: 112, of: 110),
         ])
@@ -90,9 +93,9 @@ import Testing
 
     @Test func `a reused process id is a different process`() {
         var tree = ProcessTree(session: 100, marker: mark)
-        let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
+        let before = makeSnapshot([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
-        let again = look([
+        let again = makeSnapshot([
             entry(100, in: 100, of: 10), entry(110, in: 110, of: 1, startTime: 999),
             entry(111, in: 111, of: 110, startTime: 1_000),
         ])
@@ -101,7 +104,7 @@ import Testing
 
     @Test func `no process is older than its parent`() {
         var tree = ProcessTree(session: 100)
-        let snapshot = look([
+        let snapshot = makeSnapshot([
             entry(100, in: 100, of: 10), entry(110, in: 110, of: 100, startTime: 99),
         ])
         #expect(members(&tree, snapshot) == [100])
@@ -125,7 +128,7 @@ import Testing
     }
 
     @Test func `only exited orphans are reaped, and never a leader`() {
-        let snapshot = look([
+        let snapshot = makeSnapshot([
             entry(100, in: 100, of: 10, isZombie: true), entry(101, in: 101, of: 10),
             entry(102, in: 102, of: 10, isZombie: true), entry(103, in: 100, of: 1, isZombie: true),
         ])

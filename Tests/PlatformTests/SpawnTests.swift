@@ -136,7 +136,7 @@ final class SpawnTests: Sendable {
             starter.stop()
             if exit != nil { try await requireEventually { watch.result.exit == exit } }
             child.endTree(.terminate)
-            try await requireEventually { watch.result.exit == exit ?? .signal(SIGTERM) }
+            try await requireEventually { watch.result.exit == (exit ?? .signal(SIGTERM)) }
             child.release()
         }
     }

@@ -5,6 +5,7 @@ import Testing
 @testable import RotaWorker
 
 @Suite struct `A worker in a deploy` {
+    /// `now` and `resumed`, the end of the stall, are seconds since a lease of 5 s began.
     @Test(
         arguments: [
             (4, nil, true, false), (6, nil, false, true), (11, 10, false, false),

@@ -13,7 +13,11 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 }
 
 @Suite struct `The life of a container` {
-    private static let good: [ContainerMachine.Event] = [
+    /// The events of a run whose image has to be pulled, and whose task exits with 125.
+    ///
+    /// After `begun` come the results of findImage, pull, findImage, create, prepare, findProcess,
+    /// the confinement, attach and readExit. So the event at index 4 answers `create`.
+    private static let normalRun: [ContainerMachine.Event] = [
         .begun, .responded(.failed("image not known")), .responded(.done([])),
         .responded(.done(["id", digest])), .responded(.done([])), .responded(.done([])),
         .responded(.done(["42"])), .confined(failure: nil), .responded(.failed("exit 125")),
@@ -32,7 +36,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 
     @Test func `ends with the task's own code, even one that podman uses`() throws {
         #expect(
-            try actions(Self.good) == [
+            try actions(Self.normalRun) == [
                 .call(.findImage), .note("pulling r.example/shop/a:1"), .call(.pull),
                 .call(.findImage), .recordImage("r.example/shop/a@" + digest),
                 .call(.create(imageID: "id")), .call(.prepare), .call(.findProcess), .confine(42),
@@ -43,20 +47,23 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test(arguments: 1...6)
-    func `has no exit code if a call fails before the task`(count: Int) throws {
+    func `has no exit code if a call fails before the task`(eventCount: Int) throws {
         let reason =
-            count == 2
+            eventCount == 2
             ? Reasons.endings.pullFailed("r.example/shop/a:1", "no")
             : Reasons.endings.containerNotStarted("no")
-        let last = try actions(Self.good.prefix(count) + [.responded(.failed("no"))]).suffix(2)
-        #expect(last == [.end(.failed(reason)), .cleanUp(isCreated: count >= 4)])
+        let last = try actions(Self.normalRun.prefix(eventCount) + [.responded(.failed("no"))])
+            .suffix(2)
+        #expect(last == [.end(.failed(reason)), .cleanUp(isCreated: eventCount >= 4)])
     }
 
     @Test(arguments: 1...6)
-    func `never starts after a stop`(count: Int) throws {
+    func `never starts after a stop`(eventCount: Int) throws {
         let stop = ContainerMachine.Event.stop(.terminate, hasProgram: false)
-        let all = try actions(Self.good.prefix(count) + [stop, Self.good[count]])
-        #expect(!all.contains(.confine(42)) && all.last == .cleanUp(isCreated: count >= 4))
+        let all = try actions(
+            Self.normalRun.prefix(eventCount) + [stop, Self.normalRun[eventCount]]
+        )
+        #expect(!all.contains(.confine(42)) && all.last == .cleanUp(isCreated: eventCount >= 4))
     }
 
     @Test func `repairs podman once`() throws {
@@ -68,8 +75,10 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test func `pulls images by its job's pull policy`() throws {
-        #expect(try actions([.begun, Self.good[3]], pull: .always).last == .call(.pull))
-        #expect(try actions(Self.good.prefix(2), pull: .never).last == .cleanUp(isCreated: false))
+        #expect(try actions([.begun, Self.normalRun[3]], pull: .always).last == .call(.pull))
+        #expect(
+            try actions(Self.normalRun.prefix(2), pull: .never).last == .cleanUp(isCreated: false)
+        )
     }
 }
 

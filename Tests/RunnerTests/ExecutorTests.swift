@@ -5,24 +5,31 @@ import Vocabulary
 @testable import Runner
 
 @Suite struct `A run at an executor that does not call back` {
-    /// The second at which it is given up, within an hour.
+    /// Returns the second at which the run is given up, or `nil` if it lasts for an hour.
     ///
-    /// A kill comes at 10 s, with 20 s of grace.
-    private func end(isKillTaken: Bool? = nil, _ beat: (Int) -> ExecutorWatch.Beat?) -> Int? {
+    /// `beat` gives the executor's response in each second; `nil` is silence. Unless
+    /// `isKillAccepted` is `nil`, a kill comes at 10 s, and its grace ends at 30 s.
+    private func secondOfGivingUp(
+        isKillAccepted: Bool? = nil,
+        _ beat: (Int) -> ExecutorWatch.Beat?
+    ) -> Int? {
         var watch = ExecutorWatch(startedAt: MonotonicInstant(sinceBoot: .zero))
         return (1...3_600).first { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             if let beat = beat(second) { watch.record(beat, at: now) }
-            if let isKillTaken, second >= 10 { watch.recordKill(isAccepted: isKillTaken, at: now) }
-            if isKillTaken != nil, second >= 30 { watch.endGrace(at: now) }
+            if let isKillAccepted, second >= 10 {
+                watch.recordKill(isAccepted: isKillAccepted, at: now)
+            }
+            if isKillAccepted != nil, second >= 30 { watch.endGrace(at: now) }
             return watch.givesUp(at: now)
         }
     }
 
     @Test(arguments: [ExecutorWatch.Beat.busy, .idle, .unsupported])
     func `ends with the grace of a kill, whatever idleBeat says`(beat: ExecutorWatch.Beat) {
-        #expect(end(isKillTaken: true) { _ in beat } == 30)
-        #expect(end(isKillTaken: false) { _ in beat } == 120)
+        #expect(secondOfGivingUp(isKillAccepted: true) { _ in beat } == 30)
+        // After a kill that was not accepted, the watch waits 90 s beyond the grace.
+        #expect(secondOfGivingUp(isKillAccepted: false) { _ in beat } == 120)
     }
 
     @Test(
@@ -46,12 +53,13 @@ import Vocabulary
     }
 
     @Test func `is lost only if the executor is gone, or idle beyond doubt`() {
-        #expect(end { _ in .unsupported } == nil)
-        #expect(end { $0 <= 5 ? .busy : .unsupported } == 95)
-        #expect(end { _ in .busy } == nil)
-        #expect(end { _ in .idle } == 600)
-        #expect(end { $0 <= 5 ? .busy : .idle } == 95)
-        #expect(end { $0 <= 5 ? .unsupported : nil } == 95)
+        // The watch allows 90 s of silence or idleness, or 600 s if the executor was never busy.
+        #expect(secondOfGivingUp { _ in .unsupported } == nil)
+        #expect(secondOfGivingUp { $0 <= 5 ? .busy : .unsupported } == 95)
+        #expect(secondOfGivingUp { _ in .busy } == nil)
+        #expect(secondOfGivingUp { _ in .idle } == 600)
+        #expect(secondOfGivingUp { $0 <= 5 ? .busy : .idle } == 95)
+        #expect(secondOfGivingUp { $0 <= 5 ? .unsupported : nil } == 95)
     }
 }
 

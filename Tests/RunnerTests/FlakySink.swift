@@ -8,13 +8,13 @@ import Vocabulary
 /// Keeps logs in memory, and refuses what it is told to refuse.
 final class FlakySink: LogSink {
     enum Availability: Sendable {
-        case well
-        /// Nothing is done.
-        case away
-        /// What is appended is stored, and the answer lost.
-        case mute
-        /// Everything goes but closing.
-        case unclosing
+        case working
+        /// Every write is refused.
+        case unavailable
+        /// Output is stored but the response is lost; facts and closing are refused.
+        case losingResponses
+        /// Closing a log is refused, and so is storing one whole.
+        case refusingToClose
     }
 
     let logs = InMemoryLogSink()
@@ -24,7 +24,7 @@ final class FlakySink: LogSink {
     private let batches = Mutex<[Int]>([])
     private let notes = Mutex(0)
 
-    init(_ availability: Availability = .well, isShared: Bool = false) {
+    init(_ availability: Availability = .working, isShared: Bool = false) {
         self.isShared = isShared
         state = Mutex(availability)
     }
@@ -45,17 +45,17 @@ final class FlakySink: LogSink {
 
     func add(_ whole: [WholeLog]) async throws(LogError) {
         batches.withLock { $0.append(whole.count) }
-        try refuse(.away, .unclosing)
+        try refuse(when: .unavailable, .refusingToClose)
         try await logs.add(whole)
-        try refuse(.mute)
+        try refuse(when: .losingResponses)
     }
 
-    private func refuse(_ moods: Availability...) throws(LogError) {
-        if moods.contains(availability) { throw .unavailable("test") }
+    private func refuse(when states: Availability...) throws(LogError) {
+        if states.contains(availability) { throw .unavailable("test") }
     }
 
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
-        try refuse(.away)
+        try refuse(when: .unavailable)
         try await logs.open(run, job: job, keep: keep)
     }
 
@@ -65,20 +65,20 @@ final class FlakySink: LogSink {
         at offset: Int64?
     ) async throws(LogError) -> Int64 {
         appends.withLock { $0 += 1 }
-        try refuse(.away)
+        try refuse(when: .unavailable)
         let end = try await logs.append(batch, to: run, at: offset)
-        try refuse(.mute)
+        try refuse(when: .losingResponses)
         return end
     }
 
     func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         notes.withLock { $0 += 1 }
-        try refuse(.away, .mute)
+        try refuse(when: .unavailable, .losingResponses)
         try await logs.record(facts, of: run)
     }
 
     func close(_ run: RunID, hasFailed: Bool) async throws(LogError) {
-        try refuse(.away, .unclosing, .mute)
+        try refuse(when: .unavailable, .refusingToClose, .losingResponses)
         try await logs.close(run, hasFailed: hasFailed)
     }
 

@@ -66,6 +66,7 @@ import Vocabulary
         let client = HTTPClient()
         let call = HTTPCall(method: "DELETE", url: "http://127.0.0.1:\(server.port)/")
         #expect(try await client.send(call).status == 204)
+        // The server reads the first of these requests and dies, so the second cannot connect.
         for isUnsent in [false, true] {
             let error = await #expect(throws: HTTPClientError.self) { try await client.send(call) }
             #expect(error?.kind.isBeforeSending == isUnsent)
@@ -81,6 +82,7 @@ import Vocabulary
         let client = HTTPClient()
         let call = HTTPCall(method: "DELETE", url: "http://127.0.0.1:\(server.port)/")
         try await withThrowingDiscardingTaskGroup { group in
+            // This leaves four idle connections, on each of which the request could be tried again.
             for _ in 0..<4 { group.addTask { _ = try await client.send(call) } }
         }
         await #expect(throws: HTTPClientError.self) { try await client.send(call) }
@@ -202,7 +204,10 @@ import Vocabulary
 // MARK: Work that goes on
 
 extension HTTPRunnerTests {
-    private static let here = CallbackAddress(url: "http://n1/callback/abc", token: "abc")
+    private static let callbackAddress = CallbackAddress(
+        url: "http://n1/callback/abc",
+        token: "abc"
+    )
 
     private func asynchronous() -> HTTPTask {
         task("https://a.example/start") {
@@ -218,18 +223,22 @@ extension HTTPRunnerTests {
             (CallbackOutcome(succeeded: true), nil),
             (CallbackOutcome(succeeded: false, message: "no\nspace"), "failure: no space"),
         ] as [(CallbackOutcome, String?)] {
-            let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+            let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.callbackAddress)
             try await requireEventually { !httpRun.notes.isEmpty }
-            #expect(http.calls.last?.header("Rota-Callback") == Self.here.url)
+            #expect(http.calls.last?.header("Rota-Callback") == Self.callbackAddress.url)
             #expect(!httpRun.runner.callback(token: "abd", outcome: outcome))
             #expect(!httpRun.runner.callback(token: "", outcome: outcome))
             #expect(httpRun.isUnderWay)
             #expect(httpRun.runner.callback(token: "abc", outcome: outcome))
-            guard case .judged(.httpStatus(202), let said) = try await httpRun.ending() else {
+            guard case .judged(.httpStatus(202), let failure) = try await httpRun.ending() else {
                 Issue.record("the callback did not end it")
                 return
             }
-            #expect(said?.contains(why ?? "?") == (why == nil ? nil : true))
+            if let why {
+                #expect(failure?.contains(why) == true)
+            } else {
+                #expect(failure == nil)
+            }
             // A second callback is accepted and changes nothing.
             #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
         }
@@ -237,9 +246,9 @@ extension HTTPRunnerTests {
 
     @Test func `a callback that arrives before the response counts`() async throws {
         let http = RoutedHTTP(["https://a.example/start": (202, "")], isHeld: true)
-        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.callbackAddress)
         #expect(httpRun.runner.callback(token: "abc", outcome: .init(succeeded: true)))
-        http.letGo()
+        http.releaseResponses()
         #expect(try await httpRun.ending() == .judged(.httpStatus(202), failure: nil))
     }
 
@@ -247,7 +256,7 @@ extension HTTPRunnerTests {
         async throws
     {
         let http = RoutedHTTP(["https://a.example/start": (202, "/jobs/7")])
-        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.here)
+        let httpRun = HTTPRunFixture(asynchronous(), http, callback: Self.callbackAddress)
         try await requireEventually { !httpRun.notes.isEmpty }
         httpRun.loop.call { httpRun.runner.end(.terminate, in: ProcessSnapshot()) }
         #expect(
@@ -258,7 +267,7 @@ extension HTTPRunnerTests {
         #expect(call.header("Authorization") == "Bearer t")
         #expect(call.header("Rota-Callback") == nil)
         let away = RoutedHTTP(["https://a.example/start": (202, "https://b.example/jobs/7")])
-        let other = HTTPRunFixture(asynchronous(), away, callback: Self.here)
+        let other = HTTPRunFixture(asynchronous(), away, callback: Self.callbackAddress)
         try await requireEventually { !other.notes.isEmpty }
         other.loop.call { other.runner.end(.terminate, in: ProcessSnapshot()) }
         _ = try await other.ending()
@@ -378,7 +387,7 @@ private final class RoutedHTTP: HTTPSending {
 
     var calls: [HTTPCall] { state.withLock { $0.calls } }
 
-    func letGo() {
+    func releaseResponses() {
         let waiting = state.withLock { state in
             state.isHeld = false
             defer { state.waiting = [] }

@@ -115,6 +115,7 @@ import Vocabulary
         #expect(try await fixture.run(order).state == .succeeded)
         let log = try await fixture.log(of: order)
         #expect(log.reduce(0) { $0 + $1.utf8.count } < 400_000)
+        // That is 200 chunks of 64 KiB.
         #expect(log.contains { $0.hasPrefix("note HTTP 200, 13107200 bytes, ") })
         server.stop()
     }
@@ -180,13 +181,13 @@ import Vocabulary
         task.files.key = authority.file("client.key")
         let report = try await fixture.run(.http(task))
         #expect(report.state == .succeeded, "\(report.reason)")
-        var stranger = task
-        stranger.files.authorities = nil
-        let refused = try await fixture.run(.http(stranger))
+        var withoutAuthority = task
+        withoutAuthority.files.authorities = nil
+        let refused = try await fixture.run(.http(withoutAuthority))
         #expect(refused.state == .failed && refused.reason.contains("not trusted"))
-        var nobody = task
-        (nobody.files.certificate, nobody.files.key) = (nil, nil)
-        #expect(try await fixture.run(.http(nobody)).state == .failed)
+        var withoutCertificate = task
+        (withoutCertificate.files.certificate, withoutCertificate.files.key) = (nil, nil)
+        #expect(try await fixture.run(.http(withoutCertificate)).state == .failed)
     }
 
     @Test func `chunks and statuses come through as they are`() async throws {

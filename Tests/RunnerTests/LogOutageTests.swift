@@ -34,7 +34,7 @@ struct LogOutageTests {
         }
     }
 
-    @Test(arguments: [FlakySink.Availability.away, .mute])
+    @Test(arguments: [FlakySink.Availability.unavailable, .losingResponses])
     func `output during a store outage is stored once, in order`(
         _ availability: FlakySink.Availability
     ) async throws {
@@ -50,7 +50,7 @@ struct LogOutageTests {
         #expect(try await fixture.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
         #expect(await fixture.manager.hasFailedAppend)
-        sink.availability = .well
+        sink.availability = .working
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
         #expect(try await fixture.log(of: order) == expected)
     }
@@ -58,26 +58,27 @@ struct LogOutageTests {
     @Test func `excess output keeps its head and tail, and does not block the run`()
         async throws
     {
-        sink.availability = .away
+        sink.availability = .unavailable
         let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("seq 1 700000; echo end") { $0.keep.logBytes = 64 << 20 }
         #expect(try await fixture.run(order).state == .succeeded)
-        sink.availability = .well
+        sink.availability = .working
         let lines = try await fixture.log(of: order)
         #expect(lines.prefix(3) == ["out 1", "out 2", "out 3"])
         #expect(lines.suffix(2) == ["out 700000", "out end"])
         let notes = lines.filter { $0.hasPrefix("note ") }
         #expect(notes.count == 1 && notes[0].contains("bytes are missing here"))
-        let said = notes.first.flatMap { Int($0.split(separator: " ")[1]) }
+        let reportedMissing = notes.first.flatMap { Int($0.split(separator: " ")[1]) }
+        // A line counts without its prefix "out " and with its newline; the last one has 4 bytes.
         let kept = lines.filter { $0.hasPrefix("out ") }.reduce(0) { $0 + $1.utf8.count - 3 }
         let printed = (1...700_000).reduce(4) { $0 + "\($1)".utf8.count + 1 }
-        #expect(said == printed - kept)
+        #expect(reportedMissing == printed - kept)
     }
 
     @Test func `a log that cannot be closed is closed later, and its run is kept until then`()
         async throws
     {
-        sink.availability = .unclosing
+        sink.availability = .refusingToClose
         let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         #expect(try await fixture.run(order).state == .succeeded)
@@ -86,7 +87,7 @@ struct LogOutageTests {
         }
         #expect(await fixture.manager.isWriting)
         #expect(fixture.journal == [order.grant.run.text])
-        sink.availability = .well
+        sink.availability = .working
         #expect(try await fixture.log(of: order) == ["out a"])
         try await requireEventually { fixture.journal.isEmpty }
     }
@@ -94,7 +95,7 @@ struct LogOutageTests {
     @Test func `a log that a runner reported and did not close is closed by the next`()
         async throws
     {
-        sink.availability = .unclosing
+        sink.availability = .refusingToClose
         let first = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         _ = try await first.run(order)
@@ -127,21 +128,21 @@ struct LogOutageTests {
     private let run = RunID("01RUN0000000000000000000A")
     private var now = MonotonicInstant(sinceBoot: .seconds(1))
     private let log = RunLog(job: UID("a1"), keep: Retention())
-    private var share = 1_000
-    private let away = LogError.unavailable("test")
+    private var memoryShare = 1_000
+    private let outage = LogError.unavailable("test")
 
     private mutating func print(_ text: String) {
         log.append(
             Array((text + "\n").utf8),
             from: .out,
-            within: share,
+            within: memoryShare,
             quietPeriod: .zero,
             at: now,
             .epoch
         )
     }
 
-    /// Opens it and appends `text`; answers the log's end.
+    /// Opens the log, and stores `text` as its first line.
     private mutating func begin(_ text: String) throws {
         let open = try next()
         log.succeeded(open, end: nil)
@@ -168,12 +169,13 @@ struct LogOutageTests {
         var pauses: [Duration] = []
         for _ in 0..<10 {
             let work = try next()
+            // The 6 bytes of "first\n" are stored already.
             guard case .append(_, at: 6) = work else {
                 Issue.record("another place")
                 return
             }
             #expect(lines(work) == ["second"])
-            log.failed(work, away, at: now, .epoch)
+            log.failed(work, outage, at: now, .epoch)
             #expect(log.next(at: now) == nil)
             print("later")
             let due = try #require(log.retryAt)
@@ -193,7 +195,7 @@ struct LogOutageTests {
         let end = now
         log.finish(at: now, .epoch)
         while let work = log.next(at: now) {
-            log.failed(work, away, at: now, .epoch)
+            log.failed(work, outage, at: now, .epoch)
             now = log.isComplete ? now : try #require(log.retryAt)
         }
         #expect((60...66).contains(end.duration(to: now).components.seconds))
@@ -267,12 +269,12 @@ struct LogOutageTests {
         for _ in 0..<40 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.isFull && !log.hasCapacity)
         let work = try next()
-        log.failed(work, away, at: now, .epoch)
+        log.failed(work, outage, at: now, .epoch)
         for _ in 0..<30 { print(String(repeating: "x", count: 9_999)) }
         #expect(!log.isFull && log.hasCapacity)
         // Its share of the memory, and the piece that is being filled.
         #expect(log.collector.pendingBytes <= 20_000)
-        share = 1 << 20
+        memoryShare = 1 << 20
         for _ in 0..<90 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.collector.pendingBytes > 400_000)
         #expect(!log.isFull && log.hasCapacity)

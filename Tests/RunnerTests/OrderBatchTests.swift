@@ -19,6 +19,8 @@ import Vocabulary
 
     @Test func `arrives whole, and repeats a definition only where a shared field differs`() throws
     {
+        // The third of four orders is changed. If it needs its own definition, the fourth repeats
+        // the first one, which makes three.
         let changes: [(definitions: Int, apply: (inout RunOrder) -> Void)] = [
             (1, { $0.grant.inputs = [:] }),
             (1, { $0.adoptedPod = "pod" }),
@@ -90,12 +92,14 @@ import Vocabulary
             modified($0) { $0.secrets = DecryptedSecrets(["key": "sesame"]) }
         }
         let journal = try RunJournal(dataFolder: folder.path(""))
+        // Nothing is recorded if the runs are not new, or if they are in the journal already.
         let counts = try [false, true, true].map { isNew in
             try journal.recordCalls(leading: sent[...]) { _ in isNew }
         }
         #expect(counts == [0, 3, 0])
         #expect(try RunJournal(dataFolder: folder.path("")).entries.map(\.order) == calls)
         let text = String(decoding: try FileStore.read(folder.path("runs.journal")), as: UTF8.self)
+        // The second text is "sesame" in base64.
         #expect(!text.contains("sesame") && !text.contains("c2VzYW1l"))
         withExtendedLifetime(folder) {}
     }

@@ -8,7 +8,11 @@ import Vocabulary
 @Suite struct `A task whose node has lost the store` {
     private let start = Instant(unixSeconds: 1_800_000_000)
 
-    /// In seconds after the last renewal.
+    /// All numbers are seconds, and times count from the last renewal.
+    ///
+    /// A task may go on while its session is trusted (6 s) and for its outage grace. It may also
+    /// go on until 7 s before its successor, which leaves 5 s to stop it and a margin of 2 s.
+    /// The wall clock has jumped by `clockStep`, which can only shorten that time.
     private static let table: [(successor: Int, grace: Int, clockStep: Int, end: Int)] = [
         (0, 0, 0, 6), (10, 0, 0, 6), (100, 0, 0, 93), (0, 60, 0, 66), (100, 60, 0, 93),
         (100, 0, -3_600, 93), (100, 0, 30, 63), (100, 60, 3_600, 66),
@@ -42,6 +46,7 @@ import Vocabulary
                     == .zero
             }
         }
+        // The order belongs to session 1, so under session 2 its task ends at once.
         #expect(ends == [end, 0])
     }
 }

@@ -99,6 +99,7 @@ import Vocabulary
             }
             collector.endLines(at: now)
             let text = collector.takeBatch().lines.flatMap(\.text)
+            // The filler is followed by "***b".
             #expect(text.count == place + 4, "at \(place)")
             #expect(!String(decoding: text, as: UTF8.self).contains("hun"), "at \(place)")
         }

@@ -16,7 +16,7 @@ private struct Transcript {
     var ending: RunMachine.Ending?
     var followed: [String] = []
     var waits: [String] = []
-    var leaving: String?
+    var reasonForLeaving: String?
 
     init(isAdopted: Bool = false, startWithin: Duration = .seconds(20)) {
         var task = PodTask()
@@ -26,8 +26,9 @@ private struct Transcript {
 
     var failure: String { if case .failed(let why) = ending { why.text } else { "" } }
 
-    mutating func hear(_ answer: PodResponse, after seconds: Int = 0) {
-        guard ending == nil, leaving == nil else { return }
+    /// Lets `seconds` pass, and answers the machine's current call, unless the run is over.
+    mutating func respond(_ answer: PodResponse, after seconds: Int = 0) {
+        guard ending == nil, reasonForLeaving == nil else { return }
         let call = machine.call
         calls.append(call)
         now = now.advanced(by: .seconds(seconds))
@@ -35,15 +36,20 @@ private struct Transcript {
         for action in actions + machine.handle(log: .complete, at: now) {
             if case .end(let end) = action { ending = end }
             if case .wait(let words) = action { waits.append(words ?? "") }
-            if case .leave(let why) = action { leaving = why }
+            if case .leave(let why) = action { reasonForLeaving = why }
             if case .follow(let container, _) = action { followed.append(container) }
         }
     }
 
-    mutating func see(_ pods: some Sequence<Value>) { for pod in pods { hear(.done(pod)) } }
+    mutating func respondWithEach(_ pods: some Sequence<Value>) {
+        for pod in pods { respond(.done(pod)) }
+    }
 }
 
-/// One Pod after each of its changes.
+/// Returns the recorded states of one Pod, one after each of its changes.
+///
+/// In "good" and "killed", the Pod is gated at index 0, released at 1, scheduled at 2, waiting for
+/// its container at 3, and started at 4.
 private func recorded(_ name: String) throws -> [Value] {
     let path = Repository.path("Tests/RunnerTests/Recorded/\(name).jsonl")
     return try FileStore.read(path).split(separator: 0x0A).map { try JSON.parse(Array($0)) }
@@ -67,7 +73,7 @@ private func recorded(_ name: String) throws -> [Value] {
     ) throws {
         let pods = try recorded(name)
         var first = Transcript()
-        first.see(pods)
+        first.respondWithEach(pods)
         #expect(first.ending == end && first.followed == [name == "unprepared" ? "first" : "main"])
         #expect(
             first.calls.filter { $0 != .read } == [
@@ -75,15 +81,15 @@ private func recorded(_ name: String) throws -> [Value] {
             ]
         )
         for start in first.calls.indices {
-            var heir = Transcript(isAdopted: true)
-            heir.see(pods[start...])
-            #expect(heir.ending == end && !heir.calls.contains(.create))
+            var adopter = Transcript(isAdopted: true)
+            adopter.respondWithEach(pods[start...])
+            #expect(adopter.ending == end && !adopter.calls.contains(.create))
         }
     }
 
     @Test func `names a program that its image lacks`() throws {
         var run = Transcript()
-        run.see(try recorded("no-program"))
+        run.respondWithEach(try recorded("no-program"))
         #expect(String(describing: run.ending).contains("StartError"))
     }
 
@@ -95,13 +101,13 @@ private func recorded(_ name: String) throws -> [Value] {
         let pods = try recorded(name)
         let waiting = pods.prefix { !PodState($0).isDeleted }
         var run = Transcript()
-        run.see(waiting)
+        run.respondWithEach(waiting)
         #expect(run.machine.call == .read)
-        run.hear(.done(try #require(waiting.last)), after: 20)
-        run.see(waiting.suffix(1))
+        run.respond(.done(try #require(waiting.last)), after: 20)
+        run.respondWithEach(waiting.suffix(1))
         #expect(run.machine.call == .delete(uid: PodState(pods[0]).uid))
         #expect(run.ending == nil)
-        run.see(pods[waiting.endIndex...])
+        run.respondWithEach(pods[waiting.endIndex...])
         #expect(run.failure.contains("within 20s") && run.failure.contains(words))
     }
 
@@ -110,14 +116,14 @@ private func recorded(_ name: String) throws -> [Value] {
         let before = pods.prefix { PodState($0).deadline == nil }
         let uid = PodState(pods[0]).uid
         var run = Transcript()
-        run.see(before)
+        run.respondWithEach(before)
         run.machine.isKilled = true
-        run.hear(.unanswered("away"), after: 59)
-        run.see(pods[(before.endIndex - 1)...before.endIndex])
+        run.respond(.unanswered("away"), after: 59)
+        run.respondWithEach(pods[(before.endIndex - 1)...before.endIndex])
         #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .delete(uid: uid)])
         run.machine.grace = .seconds(9)
         #expect(run.ending == nil && run.machine.call == .delete(uid: uid, grace: .seconds(9)))
-        run.see(pods[before.endIndex...])
+        run.respondWithEach(pods[before.endIndex...])
         #expect(run.ending == .overdue(.code(137), .seconds(1)))
     }
 
@@ -126,68 +132,70 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript()
         run.machine.isKilled = true
         for _ in 1...2 {
-            run.hear(.done(running))
-            run.hear(.refused("exceeded quota"))
+            run.respond(.done(running))
+            run.respond(.refused("exceeded quota"))
         }
         #expect(run.calls.last == .delete(uid: PodState(running).uid))
     }
 
     @Test func `is never created again once it has been there`() {
         var run = Transcript(startWithin: .seconds(300))
-        run.hear(.unanswered("cut"))
-        run.hear(.missing, after: 30)
-        for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.hear(answer) }
+        run.respond(.unanswered("cut"))
+        run.respond(.missing, after: 30)
+        for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.respond(answer) }
         #expect(run.calls == [.create, .read, .create, .read, .read] && run.ending == .vanished)
     }
 
     @Test(arguments: [0, 1], [false, true])
     func `is abandoned without a reply only if no request left`(seen: Int, wasSent: Bool) throws {
         var run = Transcript()
-        run.see(try recorded("good").prefix(seen))
-        for _ in 1...3 { run.hear(wasSent ? .unanswered("away") : .deferred("away"), after: 999) }
+        run.respondWithEach(try recorded("good").prefix(seen))
+        for _ in 1...3 {
+            run.respond(wasSent ? .unanswered("away") : .deferred("away"), after: 999)
+        }
         #expect((run.ending == nil) == wasSent && run.machine.mayHaveStarted == wasSent)
     }
 
     @Test func `is not stopped based on an outdated copy of its state`() throws {
         let pods = try recorded("killed")
         var run = Transcript()
-        run.see(pods[...3])
+        run.respondWithEach(pods[...3])
         let older = run.machine.handle(copy: PodState(pods[0]), at: run.now)
         _ = run.machine.handle(copy: PodState(pods[3]), at: run.now + .seconds(30))
-        run.hear(.done(pods[4]), after: 30)
+        run.respond(.done(pods[4]), after: 30)
         #expect(older == nil && run.calls.last == .read && run.machine.call == .read)
     }
 
     @Test func `is left to others by a node that cannot reach it`() throws {
         var run = Transcript(isAdopted: true)
         let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
-        run.see([pod])
+        run.respondWithEach([pod])
         for _ in 1...3 {
-            #expect(run.leaving == nil)
+            #expect(run.reasonForLeaving == nil)
             _ = run.machine.handle(copy: PodState(pod), at: run.now)
-            run.hear(.refused("Unauthorized"), after: 20)
+            run.respond(.refused("Unauthorized"), after: 20)
         }
-        #expect(run.leaving == "Unauthorized")
+        #expect(run.reasonForLeaving == "Unauthorized")
     }
 
     @Test(arguments: [false, true])
     func `is absent only by a read sent after its creation has expired`(isAdopted: Bool) {
         var run = Transcript(isAdopted: isAdopted)
-        run.hear(.unanswered("cut"))
+        run.respond(.unanswered("cut"))
         run.machine.isKilled = true
-        run.hear(.missing, after: 29)
+        run.respond(.missing, after: 29)
         _ = run.machine.begin(.read, at: run.now)
-        run.hear(.missing, after: 9)
+        run.respond(.missing, after: 9)
         #expect(run.ending == nil && run.machine.mayHaveStarted)
-        run.hear(.missing)
+        run.respond(.missing)
         #expect(run.ending != nil)
     }
 
     @Test func `is not stopped if it starts while evidence is collected`() throws {
         let pods = try recorded("killed")
         var run = Transcript()
-        run.hear(.done(pods[3]), after: 20)
-        run.hear(.done(pods[4]), after: 5)
+        run.respond(.done(pods[3]), after: 20)
+        run.respond(.done(pods[4]), after: 5)
         #expect(run.calls.last == .read && run.machine.call == .read)
     }
 
@@ -195,7 +203,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let pod = try #require(try recorded("bad").first { PodState($0).hasEnded })
         let bare = pod.with(["metadata": (pod["metadata"] ?? [:]).with(["labels": [:]])])
         var run = Transcript()
-        run.see([bare, pod])
+        run.respondWithEach([bare, pod])
         #expect(run.calls.last == .mark(PodState(bare)) && run.ending == .exit(.code(3)))
     }
 
@@ -204,6 +212,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let pod = try #require(try recorded(name).first { PodState($0).hasEnded })
         var run = Transcript()
         _ = run.machine.handle(.done(pod), to: .create, at: run.now)
+        // The first 300 s are held, so the two minutes end at 420 s.
         for (seconds, isHeld) in [(300, true), (419, false), (420, false)] {
             #expect(run.machine.logError == nil)
             _ = run.machine.handle(
@@ -250,11 +259,11 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript(isAdopted: isAdopted)
         run.machine.isKilled = true
         for _ in 0...2 {
-            #expect(run.leaving == nil)
-            run.hear(.done(pod), after: 30)
-            run.hear(.refused("forbidden"))
+            #expect(run.reasonForLeaving == nil)
+            run.respond(.done(pod), after: 30)
+            run.respond(.refused("forbidden"))
         }
-        #expect(run.leaving == (isAdopted ? nil : "forbidden") && run.ending == nil)
+        #expect(run.reasonForLeaving == (isAdopted ? nil : "forbidden") && run.ending == nil)
         #expect(run.waits.dropFirst() == ["forbidden"])
     }
 
@@ -262,10 +271,10 @@ private func recorded(_ name: String) throws -> [Value] {
         let gated = try #require(try recorded("good").first)
         var run = Transcript()
         for _ in 1...20 {
-            run.hear(.done(gated), after: 5)
-            run.hear(.unanswered("the webhook is down"))
+            run.respond(.done(gated), after: 5)
+            run.respond(.unanswered("the webhook is down"))
         }
-        #expect(run.leaving == nil && run.calls.last == .delete(uid: PodState(gated).uid))
+        #expect(run.reasonForLeaving == nil && run.calls.last == .delete(uid: PodState(gated).uid))
     }
 
     @Test func `forgets a refusal once it is killed after all`() throws {
@@ -273,18 +282,18 @@ private func recorded(_ name: String) throws -> [Value] {
         let expired = try #require(pods.firstIndex { PodState($0).deadline != nil })
         var run = Transcript()
         run.machine.isKilled = true
-        run.hear(.done(pods[expired - 1]))
-        run.hear(.unanswered("cut"))
-        run.hear(.done(pods[expired]), after: 99)
-        run.hear(.unanswered("cut"))
-        #expect(run.leaving == nil && run.waits.count == 4)
+        run.respond(.done(pods[expired - 1]))
+        run.respond(.unanswered("cut"))
+        run.respond(.done(pods[expired]), after: 99)
+        run.respond(.unanswered("cut"))
+        #expect(run.reasonForLeaving == nil && run.waits.count == 4)
     }
 
     @Test func `keeps its exit code if it starts at the last moment`() throws {
         let pods = try recorded("good")
         var run = Transcript()
-        run.hear(.done(pods[1]), after: 20)
-        run.see(pods[2...])
+        run.respond(.done(pods[1]), after: 20)
+        run.respondWithEach(pods[2...])
         #expect(run.ending == .exit(.code(0)))
     }
 
@@ -313,7 +322,7 @@ private func recorded(_ name: String) throws -> [Value] {
 
     @Test func `is lost when it is evicted, whatever its exit code`() throws {
         var run = Transcript()
-        run.see(try recorded("evicted"))
+        run.respondWithEach(try recorded("evicted"))
         let why = Reasons.endings.podDisrupted("EvictionByEvictionAPI: Eviction API: evicting")
         #expect(run.ending == .disrupted(.code(0), why))
     }
@@ -322,7 +331,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let pod = try #require(try recorded("no-volume").first { PodState($0).waitsWithoutReason })
         let event = try #require(try recorded("warning").first)
         var run = Transcript(isAdopted: true)
-        run.see([pod, pod.with([PodState.warningField: event])])
+        run.respondWithEach([pod, pod.with([PodState.warningField: event])])
         #expect(run.waits.first == "ContainerCreating")
         #expect(run.waits.last?.hasSuffix(#"secret "x" not found"#) == true)
     }
@@ -342,13 +351,13 @@ private func recorded(_ name: String) throws -> [Value] {
             try recorded(name).last { PodState($0).ending == nil && !PodState($0).isDeleted }
         )
         var run = Transcript(isAdopted: true)
-        for _ in 1...3 where run.machine.call == .read { run.hear(.done(pod), after: 60) }
+        for _ in 1...3 where run.machine.call == .read { run.respond(.done(pod), after: 60) }
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
-        for _ in 1...3 { run.hear(.done(deleted(pod)), after: 60) }
+        for _ in 1...3 { run.respond(.done(deleted(pod)), after: 60) }
         #expect(run.waits.last?.contains("\(words), but the machine machine") == true)
         #expect(run.waits.last?.contains(" -n shop --force, or kill the run twice") == true)
         #expect(run.ending == nil)
-        run.hear(.done(deleted(pod, grace: 0)))
+        run.respond(.done(deleted(pod, grace: 0)))
         #expect(run.ending == .vanished)
     }
 
@@ -356,10 +365,10 @@ private func recorded(_ name: String) throws -> [Value] {
     func `has a moment to report its end after a forced deletion`(wasDeleted: Bool) throws {
         let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
         var run = Transcript(isAdopted: true)
-        if wasDeleted { run.hear(.done(deleted(pod, grace: 60))) }
-        run.hear(.done(deleted(pod, grace: 0)), after: 30)
+        if wasDeleted { run.respond(.done(deleted(pod, grace: 60))) }
+        run.respond(.done(deleted(pod, grace: 0)), after: 30)
         #expect(run.ending == nil)
-        run.hear(.done(deleted(pod, grace: 0)), after: 10)
+        run.respond(.done(deleted(pod, grace: 0)), after: 10)
         #expect(run.ending == .vanished)
     }
 }

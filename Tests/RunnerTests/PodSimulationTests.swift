@@ -13,6 +13,7 @@ private struct Simulation {
     var machine: PodMachine
     var time = Duration.zero
     var faults: [Request: (kind: Fault, during: Range<Duration>)] = [:]
+    /// Whether the Pod is stored without its scheduling gate, and so starts at once.
     var dropsGate = false
     var workTime = Duration.zero
     var killAt = Duration.zero
@@ -28,6 +29,7 @@ private struct Simulation {
     var deadline = 60
     var startedAt: Duration?
     var exitCode: Int?
+    /// The Pod as the node's watch has last seen it.
     var copy: PodState?
     /// When a creation that got no response takes effect.
     var landsAt: Duration?
@@ -81,6 +83,7 @@ private struct Simulation {
         faults[request].flatMap { $0.during.contains(time) ? $0.kind : nil }
     }
 
+    /// Returns the Pod as Kubernetes would show it; each change raises its version by one.
     func document() -> Value {
         let changes = [!isGated, isDeleted, deadline == 1, startedAt != nil, exitCode != nil]
         let version = changes.count { $0 }
@@ -112,7 +115,10 @@ private struct Simulation {
     mutating func leave() {
         let isAdopted = machine.mayHaveStarted
         if !isAdopted {
-            if startedAt == nil, exists && !isGated || landsAt != nil && dropsGate { starts += 1 }
+            // The abandoned Pod still starts if nothing holds it back.
+            let isReleased = exists && !isGated
+            let willLandUngated = landsAt != nil && dropsGate
+            if startedAt == nil, isReleased || willLandUngated { starts += 1 }
             (exists, isGated, isDeleted, deadline, wasGivenBack) = (false, true, false, 60, true)
             (startedAt, exitCode, copy, landsAt) = (nil, nil, nil, nil)
         } else if !exists, !leavesAtOnce, faults[.read] == nil {
@@ -164,11 +170,14 @@ private struct Simulation {
         return fault == .losesReply ? .unanswered("cut off") : .done(document())
     }
 
+    /// Records a violation if the work could start while the machine is sure that it has not.
     mutating func checkStart() {
-        guard exists && !isGated || landsAt != nil, !machine.mayHaveStarted else { return }
+        let isReleased = exists && !isGated
+        guard isReleased || landsAt != nil, !machine.mayHaveStarted else { return }
         violations.insert("a node that leaves now would have the work started again")
     }
 
+    /// Gives the machine its next input: the log, the watch's copy, or the response to its call.
     mutating func nextActions() -> [PodMachine.Action] {
         if machine.awaitsLog {
             isLogRead = fault(of: .log) == nil
@@ -195,6 +204,7 @@ private struct Simulation {
             time += .milliseconds(10)
             runKubelet()
             if time >= nodeLeavesAt, leavesAtOnce || machine.prepareToLeave(at: now) {
+                // The node leaves only once.
                 nodeLeavesAt = end * 2
                 leave()
             }
@@ -223,6 +233,7 @@ private struct Simulation {
             simulation.run(until: .seconds(900))
             let isReported = simulation.isStuck || simulation.isBlocked || simulation.isUnwatched
             #expect(simulation.violations.isEmpty, "seed \(seed)")
+            // A run either ends or is reported, never both.
             #expect((simulation.ending != nil) != isReported, "seed \(seed)")
             #expect(simulation.requests < 250, "seed \(seed)")
             #expect(simulation.starts <= 1 && simulation.landsAt == nil, "seed \(seed)")

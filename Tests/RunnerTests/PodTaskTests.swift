@@ -20,6 +20,7 @@ import Vocabulary
         var order = RunOrder.order(.pod(task)) { $0.timeout = .milliseconds(1_500) }
         let spec = try #require(PodPlan(task, for: order).manifest?["spec"])
         let variables = spec.items("containers").map {
+            // Only the test's own variables have names of one letter.
             $0.items("env").filter { $0.text("name").count == 1 }
         }
         #expect(variables == [[], [["name": "A", "value": "$$(B)"], ["name": "B"]]])
@@ -98,6 +99,7 @@ import Vocabulary
         var task = task
         task.spec = task.spec.with(["volumes": [["secret": ["defaultMode": "0400"]]]])
         let manifest = PodPlan(task, for: .order(.pod(task))).manifest
+        // The mode is read as an octal number.
         #expect(manifest?.text(at: "spec.volumes.0.secret.defaultMode") == "256")
     }
 
@@ -105,14 +107,18 @@ import Vocabulary
         let (autoscaler, karpenter) = (
             "cluster-autoscaler.kubernetes.io/safe-to-evict", "karpenter.sh/do-not-disrupt"
         )
-        func answers(to own: [String: String]) -> [Value?] {
+        func evictionAnnotations(given own: [String: String]) -> [Value?] {
             var task = task
             task.annotations = own
             let manifest = PodPlan(task, for: .order(.pod(task))).manifest
             return [autoscaler, karpenter].map { manifest?["metadata"]?["annotations"]?[$0] }
         }
-        #expect(answers(to: [:]) == ["false", "true"])
-        #expect(answers(to: [autoscaler: "true", karpenter: "false"]) == ["true", "false"])
+        #expect(evictionAnnotations(given: [:]) == ["false", "true"])
+        #expect(
+            evictionAnnotations(given: [autoscaler: "true", karpenter: "false"]) == [
+                "true", "false",
+            ]
+        )
     }
 
     @Test func `stores its success codes and time limits in the Pod's manifest`() throws {
@@ -195,6 +201,7 @@ import Vocabulary
         "2027-01-01T00:00:00.\(100_000_000 + number / 3)Z \(number)\n"
     }
 
+    /// Joins the pieces, with `|` for each gap.
     private func text(of pieces: [PodLog.Piece]) -> String {
         pieces.map {
             if case .text(let bytes) = $0 { String(decoding: bytes, as: UTF8.self) } else { "|" }
@@ -207,9 +214,9 @@ import Vocabulary
         let file = Array((0..<2_500).map(line).joined().utf8.dropLast())
         var log = PodLog()
         var pieces: [PodLog.Piece] = []
-        for length in (1...4).map({ _ in Int.random(in: 0..<file.count, using: &chance) }) + [
-            file.count, file.count,
-        ] {
+        // Four streams are cut at random, and two more deliver the whole log.
+        let cutLengths = (1...4).map { _ in Int.random(in: 0..<file.count, using: &chance) }
+        for length in cutLengths + [file.count, file.count] {
             let middle = Int.random(in: 0...length, using: &chance)
             _ = log.begin()
             pieces += log.append(Array(file[..<middle]))

@@ -13,11 +13,11 @@ import Vocabulary
 
 @Suite(.cleansUp, .tags(.integration)) struct `The folder of a run` {
     private let folder: TestFolder
-    private let place: String
+    private let temporaryFolder: String
 
     init() throws {
         folder = try TestFolder()
-        place = try folder.make("place")
+        temporaryFolder = try folder.make("place")
     }
 
     /// Tasks run as another user where the tests may do that.
@@ -25,7 +25,7 @@ import Vocabulary
         var rule = HostRule()
         change(&rule)
         var host = TaskHost(rules: .fixed(rule))
-        host.temporaryFolder = place
+        host.temporaryFolder = temporaryFolder
         host.taskUser = geteuid() == 0 ? "nobody" : nil
         return try RunFixture(host: host, folder: folder.path("data"))
     }
@@ -33,7 +33,7 @@ import Vocabulary
     /// The folders of another process of `fixture`'s runner.
     private func folders(of fixture: RunFixture) -> RunFolders {
         let log = DaemonLog(name: "test", minimumLevel: .error)
-        return RunFolders(in: place, dataFolder: fixture.folder, log: log)
+        return RunFolders(in: temporaryFolder, dataFolder: fixture.folder, log: log)
     }
 
     private func order(
@@ -56,12 +56,15 @@ import Vocabulary
     }
 
     private func requireNothingLeft(by fixture: RunFixture) async throws {
-        try await requireEventually { FileStore.names(in: place) == [] }
+        try await requireEventually { FileStore.names(in: temporaryFolder) == [] }
         withExtendedLifetime(fixture) {}
     }
 
     /// The folder of a run that has printed it and goes on.
-    private func started(_ order: RunOrder, in fixture: RunFixture) async throws -> String {
+    private func startAndReadFolder(
+        _ order: RunOrder,
+        in fixture: RunFixture
+    ) async throws -> String {
         await fixture.manager.start(order)
         var line: [UInt8]?
         try await requireEventually {
@@ -84,6 +87,7 @@ import Vocabulary
             """
         #expect(
             try await printed(by: order(lines, files: files), in: fixture) == [
+                // The bytes of the text, the tool's output, and the four modes that stat prints.
                 " 65 cc 81 0d 0a 7b 7b 6a 6f 62 7d 7d", "ran", "700", "700", "600", "700",
             ]
         )
@@ -137,7 +141,7 @@ import Vocabulary
     @Test(.needsRoot) func `is closed to other users`() async throws {
         let fixture = try fixture { $0.users = ["nobody", "daemon"] }
         let owner = order("pwd; exec sleep 60")
-        let path = try await started(owner, in: fixture)
+        let path = try await startAndReadFolder(owner, in: fixture)
         let lines = "for f in \(path) \(path)/rota-script ..; do ls $f || echo closed; done"
         let other = order(lines) { $0.user = "daemon" }
         #expect(try await printed(by: other, in: fixture) == ["closed", "closed", "closed"])
@@ -247,17 +251,24 @@ import Vocabulary
             try await printed(by: order("dirname $ROTA_FILES"), in: fixture).first
         )
         try await requireNothingLeft(by: fixture)
-        try FileManager.default.createSymbolicLink(atPath: parentFolder, withDestinationPath: place)
+        try FileManager.default.createSymbolicLink(
+            atPath: parentFolder,
+            withDestinationPath: temporaryFolder
+        )
         #expect(try await printed(by: order("dirname $ROTA_FILES"), in: fixture) != [parentFolder])
-        try await requireEventually { FileStore.names(in: place)?.count == 1 }
+        try await requireEventually { FileStore.names(in: temporaryFolder)?.count == 1 }
         withExtendedLifetime(fixture) {}
     }
 
     @Test func `that cannot be written fails the run with an explanation`() async throws {
         let fixture = try fixture()
-        try FileManager.default.removeItem(atPath: place)
+        try FileManager.default.removeItem(atPath: temporaryFolder)
         let reason = try await fixture.run(order("true")).reason
-        #expect(reason.hasPrefix("its files could not be written: cannot create folder \(place)/"))
+        #expect(
+            reason.hasPrefix(
+                "its files could not be written: cannot create folder \(temporaryFolder)/"
+            )
+        )
         #expect(!FileStore.exists(fixture.folder + "/run-folders"), "nothing is noted in vain")
     }
 

@@ -9,7 +9,9 @@ import Vocabulary
 @Suite struct RunMachineTests {
     let start = MonotonicInstant(sinceBoot: .seconds(1_000))
 
-    /// Feeds `events`, given in milliseconds since the start, to a machine; a line per action.
+    /// Feeds `events` to a machine, and returns a line for each action that it asks for.
+    ///
+    /// Each event and each line begins with its time, in milliseconds since the start.
     func transcript(
         timeout: Duration? = nil,
         expectedStatus: [ClosedRange<Int>] = [],
@@ -23,11 +25,11 @@ import Vocabulary
         var machine = RunMachine(rules)
         return events.flatMap { milliseconds, event in
             let now = start.advanced(by: .milliseconds(milliseconds))
-            return machine.handle(event, at: now).map { "\(milliseconds) \(words($0))" }
+            return machine.handle(event, at: now).map { "\(milliseconds) \(describe($0))" }
         }
     }
 
-    func words(_ action: RunMachine.Action) -> String {
+    func describe(_ action: RunMachine.Action) -> String {
         switch action {
         case .start: "start"
         case .end(.terminate): "TERM"

@@ -185,6 +185,7 @@ struct RunManagerTests {
         #expect(lines.first == "out 1")
         #expect(lines.last == "out 1500000")
         let page = try await fixture.sink.read(order.grant.run, from: 0, limit: 1)
+        // This is the size of all that seq prints; the head and the tail of it are kept.
         #expect(page.end == 10_888_896)
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 100_000)
     }
@@ -307,6 +308,7 @@ struct RunManagerTests {
                 try #require(report.exit == .code(Int32(number % 3)))
                 try #require(try await fixture.log(of: order) == ["out \(number)"])
             }
+            // The first run counts too.
             try #require(fixture.reports.count == 201)
             // A few may be the testing library's own; a leak would be hundreds.
             try #require(try ProcessResources.descriptors().count < before + 10)

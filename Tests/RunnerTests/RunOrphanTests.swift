@@ -59,10 +59,20 @@ final class RunOrphanTests: Sendable {
         ) { _ in }
         let entry = try #require(ProcessTable.entry(of: child.processID))
         let boot = ProcessTable.bootID
-        let (leader, ours) = (#""pid":\#(child.processID),"start""#, "{\"boot\":\"\(boot)\"}")
-        try note("01OTHERSTART \(ours)", "01OTHERSTART {\(leader):1}")
-        try note("01OTHERBOOT {\"boot\":\"no\"}", "01OTHERBOOT {\(leader):\(entry.startTime)}")
-        try note("01EMPTY {}", "01TORN \(ours)", "01TORN {\"pid\":1,\"start\":no", "01T")
+        let pidAndStartKey = #""pid":\#(child.processID),"start""#
+        let thisBoot = "{\"boot\":\"\(boot)\"}"
+        // Two runs name the child's id, with another start time or boot. The rest are incomplete.
+        try appendToJournal("01OTHERSTART \(thisBoot)", "01OTHERSTART {\(pidAndStartKey):1}")
+        try appendToJournal(
+            "01OTHERBOOT {\"boot\":\"no\"}",
+            "01OTHERBOOT {\(pidAndStartKey):\(entry.startTime)}"
+        )
+        try appendToJournal(
+            "01EMPTY {}",
+            "01TORN \(thisBoot)",
+            "01TORN {\"pid\":1,\"start\":no",
+            "01T"
+        )
         let fixture = try RunFixture(folder: folder)
         #expect(await fixture.manager.adoptOrphans() == 0)
         try await requireEventually { fixture.journal.isEmpty }
@@ -86,7 +96,7 @@ final class RunOrphanTests: Sendable {
         try await requireEventually {
             ProcessTable.variable("ROTA_RUN_ID", of: child.processID) == "\(run)"
         }
-        try note("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
+        try appendToJournal("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
         let fixture = try RunFixture(folder: folder)
         #expect(await fixture.manager.adoptOrphans() == 1)
         #expect(child.isTreeGone())
@@ -122,7 +132,7 @@ final class RunOrphanTests: Sendable {
         let text = String(decoding: try FileStore.read(found), as: UTF8.self)
         let daemon = try #require(Int32(text.dropLast()))
         #expect(ProcessTable.entry(of: daemon) != nil)
-        try note(
+        try appendToJournal(
             "\(run) {\"boot\":\"\(ProcessTable.bootID)\"}",
             "\(run) {\"pid\":\(leader.processID),\"start\":\(leader.startTime)}"
         )
@@ -134,7 +144,7 @@ final class RunOrphanTests: Sendable {
 
     @Test func `one scan of the process marks serves all runs`() throws {
         let boot = "{\"boot\":\"\(ProcessTable.bootID)\"}"
-        for number in 0..<50 { try note("01R\(number) \(boot)") }
+        for number in 0..<50 { try appendToJournal("01R\(number) \(boot)") }
         let journal = try RunJournal(dataFolder: folder)
         let table = (1...9).map { number in
             ProcessEntry(processID: number, parent: 1, group: 2, session: 2, startTime: 7)
@@ -155,6 +165,7 @@ final class RunOrphanTests: Sendable {
         let entry = RunJournal.Entry(run: RunID("01X"), bootID: ProcessTable.bootID)
         let orphans = Orphans(runs: [entry], groups: [], journal: journal)
         let own = ProcessEntry(processID: 9, parent: 1, group: 9, session: 9, startTime: 1)
+        // A table that lacks even the runner's own process comes from a scan that has failed.
         for entries in [[], [own]] {
             let snapshot = ProcessSnapshot(reaper: 9, isStray: { _ in true }) { _ in
                 nil
@@ -175,7 +186,7 @@ final class RunOrphanTests: Sendable {
             arguments: ["-c", "trap '' TERM; while :; do sleep 0.05; done"],
             environment: ["PATH": "/bin:/usr/bin"]
         )
-        // Of a run that nothing is noted of any more, and one that holds nobody.
+        // One cgroup belongs to a run that is not in the journal, and the other is empty.
         command.cgroup = try root.makeFolder(named: "01UNNOTED")
         _ = try root.makeFolder(named: "01EMPTY")
         let child = try ChildProcess.spawn(command, on: loop) { _ in }
@@ -187,7 +198,7 @@ final class RunOrphanTests: Sendable {
     }
 
     /// Writes in the journal, as a runner does.
-    private func note(_ lines: String...) throws {
+    private func appendToJournal(_ lines: String...) throws {
         try FileStore.makeFolder(folder)
         let notes = try LineJournal(path: folder + "/runs.journal")
         for line in lines { try notes.append(line) }

@@ -35,7 +35,7 @@ import Vocabulary
     /// The names of those members of `document` without which `isRead` fails.
     ///
     /// One that is `null` or of a wrong type has to count as left out.
-    private func needs(of document: String, _ isRead: (Value) -> Bool) throws -> String {
+    private func requiredFields(of document: String, _ isRead: (Value) -> Bool) throws -> String {
         let members = try #require(try parsed(document).object)
         #expect(isRead(Value.object(members).with(["more": 1])))
         return members.keys.sorted().filter { name in
@@ -47,16 +47,20 @@ import Vocabulary
         }.joined(separator: " ")
     }
 
-    private func pin(_ request: RunnerRequest, _ line: String, needs names: String) throws {
+    /// Expects `request` to be encoded as `line` and decoded from it, with `names` required.
+    private func expectLine(_ request: RunnerRequest, _ line: String, requires names: String) throws
+    {
         #expect(text(request.line) == line)
         #expect(RunnerRequest(line: Array(line.utf8)) == request)
-        #expect(try needs(of: line) { RunnerRequest(line: JSON.bytes($0)) != nil } == names)
+        #expect(
+            try requiredFields(of: line) { RunnerRequest(line: JSON.bytes($0)) != nil } == names
+        )
     }
 
-    private func pin(news: RunnerEvent, _ line: String, needs names: String) throws {
-        #expect(text(news.line) == line)
-        #expect(RunnerEvent(line: Array(line.utf8)) == news)
-        #expect(try needs(of: line) { RunnerEvent(line: JSON.bytes($0)) != nil } == names)
+    private func expectLine(event: RunnerEvent, _ line: String, requires names: String) throws {
+        #expect(text(event.line) == line)
+        #expect(RunnerEvent(line: Array(line.utf8)) == event)
+        #expect(try requiredFields(of: line) { RunnerEvent(line: JSON.bytes($0)) != nil } == names)
     }
 
     @Test func `of an order has its secrets beside it, not in it`() throws {
@@ -68,16 +72,18 @@ import Vocabulary
         #expect(order.name == ObjectKey(tenant: "shop", kind: .job, name: "etl"))
         #expect(order.node == NodeName("n1") && order.session == SessionID(9))
         #expect(order.grant.cause.detail == "ada" && order.grant.inputs == ["a": "b"])
-        try pin(
-            news: .known(order),
+        try expectLine(
+            event: .known(order),
             #"{"order":\#(Self.order),"word":"known"}"#,
-            needs: "order word"
+            requires: "order word"
         )
         order.secrets = DecryptedSecrets(["db": "x"])
         let start = #"{"order":\#(Self.order),"secrets":{"db":"eA=="},"word":"start"}"#
-        try pin(.start(order), start, needs: "order word")
+        try expectLine(.start(order), start, requires: "order word")
         let needed = "attempt body cause digest fence instant job name node run session shard"
-        #expect(try needs(of: Self.order) { RunOrder($0) != nil } == needed + " shards tenant")
+        #expect(
+            try requiredFields(of: Self.order) { RunOrder($0) != nil } == needed + " shards tenant"
+        )
         order.grant.inputs = [:]
         #expect(order.value["inputs"] == nil)
     }
@@ -94,7 +100,7 @@ import Vocabulary
             "run":["R","S"]}},"word":"start-batch"}
             """#
         let batch = try #require(OrderBatch(leading: [order, other]))
-        try pin(.startBatch(batch), line, needs: "runs word")
+        try expectLine(.startBatch(batch), line, requires: "runs word")
         #expect(RunnerRequest(line: Array(line.replacing(",null]", with: "]").utf8)) == nil)
     }
 
@@ -106,7 +112,7 @@ import Vocabulary
             "reason":"why","shard":3,"shards":4,"state":"failed"},\#
             "varying":{"fence":[41,42],"run":["R","S"]}},"word":"report-batch"}
             """#
-        try pin(news: .reportBatch(reports), line, needs: "table word")
+        try expectLine(event: .reportBatch(reports), line, requires: "table word")
         let damaged = RunnerEvent(line: Array(line.replacing("42]", with: "null]").utf8))
         #expect(damaged == .reportBatch([reports[0]], unreadable: [RunID("S")]))
         let unreadable = RunnerEvent(line: Array(line.replacing("failed", with: "?").utf8))
@@ -120,9 +126,9 @@ import Vocabulary
         #expect(report.exit == .code(3) && report.retry == .after(.milliseconds(5)))
         #expect(report.reason == "why" && report.results == ["a": "b"])
         let line = #"{"report":\#(Self.report),"word":"report"}"#
-        try pin(news: .report(report), line, needs: "report word")
+        try expectLine(event: .report(report), line, requires: "report word")
         let needed = "attempt fence instant job run shard shards state"
-        #expect(try needs(of: Self.report) { RunReport($0) != nil } == needed)
+        #expect(try requiredFields(of: Self.report) { RunReport($0) != nil } == needed)
         for odd: [String: Value] in [["state": "running"], ["state": "new"], ["shard": 5]] {
             #expect(RunReport(value.with(odd)) == nil)
         }
@@ -136,49 +142,65 @@ import Vocabulary
 
     @Test func `of a request of version 1 requires all its fields`() throws {
         let hello = #"{"address":"h:1","newest":3,"version":1,"word":"hello"}"#
-        try pin(.hello(ProtocolVersions(1...3), address: "h:1"), hello, needs: "word")
-        try pin(.hold(path: "/x"), #"{"path":"/x","word":"hold"}"#, needs: "path word")
-        try pin(.trust(nil), #"{"word":"distrust"}"#, needs: "word")
+        try expectLine(.hello(ProtocolVersions(1...3), address: "h:1"), hello, requires: "word")
+        try expectLine(.hold(path: "/x"), #"{"path":"/x","word":"hold"}"#, requires: "path word")
+        try expectLine(.trust(nil), #"{"word":"distrust"}"#, requires: "word")
         let until = MonotonicInstant(sinceBoot: .nanoseconds(7))
         let trust = SessionTrust(session: SessionID(9), until: until, grace: .milliseconds(5))
         let trusting = #"{"grace":5,"session":9,"until":7,"word":"trust"}"#
-        try pin(.trust(trust), trusting, needs: "grace session until word")
-        try pin(.recorded(run), #"{"run":"R","word":"recorded"}"#, needs: "run word")
-        try pin(.stop(grace: .seconds(2)), #"{"grace":2000,"word":"stop"}"#, needs: "grace word")
+        try expectLine(.trust(trust), trusting, requires: "grace session until word")
+        try expectLine(.recorded(run), #"{"run":"R","word":"recorded"}"#, requires: "run word")
+        try expectLine(
+            .stop(grace: .seconds(2)),
+            #"{"grace":2000,"word":"stop"}"#,
+            requires: "grace word"
+        )
         let outcome = CallbackOutcome(succeeded: true, message: "m")
         let callback = #"""
             {"message":"m","number":3,"run":"R","succeeded":true,"token":"t","word":"callback"}
             """#
         let needed = "message number run succeeded token word"
-        try pin(.callback(3, run, token: "t", outcome), callback, needs: needed)
+        try expectLine(.callback(3, run, token: "t", outcome), callback, requires: needed)
         let kill = #"{"at":0,"author":"ada","grace":5,"run":"R"}"#
         let order = KillOrder(run: run, author: "ada", grace: .milliseconds(5), requestedAt: .epoch)
-        try pin(.kill(order), #"{"order":\#(kill),"word":"kill"}"#, needs: "order word")
-        #expect(try needs(of: kill) { KillOrder($0) != nil } == "at author run")
+        try expectLine(.kill(order), #"{"order":\#(kill),"word":"kill"}"#, requires: "order word")
+        #expect(try requiredFields(of: kill) { KillOrder($0) != nil } == "at author run")
         let policy = #"{"age":5000,"at":0,"bytes":9,"runs":3}"#
         let retention = LogRetention(age: .seconds(5), runsPerJob: 3, totalBytes: 9, now: .epoch)
-        try pin(.prune(retention), #"{"policy":\#(policy),"word":"prune"}"#, needs: "policy word")
-        let ofPolicy = try needs(of: policy) {
+        try expectLine(
+            .prune(retention),
+            #"{"policy":\#(policy),"word":"prune"}"#,
+            requires: "policy word"
+        )
+        let ofPolicy = try requiredFields(of: policy) {
             RunnerRequest(line: JSON.bytes(["word": "prune", "policy": $0])) != nil
         }
         #expect(ofPolicy == "age at bytes runs")
     }
 
     @Test func `about unreadable orders names their runs`() throws {
-        try pin(news: .unreadable([run]), #"{"runs":["R"],"word":"unreadable"}"#, needs: "word")
+        try expectLine(
+            event: .unreadable([run]),
+            #"{"runs":["R"],"word":"unreadable"}"#,
+            requires: "word"
+        )
     }
 
     @Test func `of a handover names its run`() throws {
-        try pin(.handOver(run), #"{"run":"R","word":"hand-over"}"#, needs: "run word")
+        try expectLine(.handOver(run), #"{"run":"R","word":"hand-over"}"#, requires: "run word")
     }
 
     @Test func `of a request of version 2 requires few fields`() throws {
         let settled = #"{"message":"m","run":"R","succeeded":true,"word":"settled"}"#
-        try pin(.settled(run, .init(succeeded: true, message: "m")), settled, needs: "word")
-        try pin(.giveBack(run), #"{"run":"R","word":"give-back"}"#, needs: "word")
+        try expectLine(
+            .settled(run, .init(succeeded: true, message: "m")),
+            settled,
+            requires: "word"
+        )
+        try expectLine(.giveBack(run), #"{"run":"R","word":"give-back"}"#, requires: "word")
         let work = #"{"a":1,"number":3,"word":"work"}"#
         #expect(text(RunnerRequest.work(3, ["a": 1]).line) == work)
-        try pin(.work(3, try parsed(work)), work, needs: "word")
+        try expectLine(.work(3, try parsed(work)), work, requires: "word")
         let deliver = #"""
             {"channel":{"type":"webhook"},"document":{},\#
             "message":{"created":"1970-01-01T00:00:00Z","state":"sent","tries":1},"number":3,\#
@@ -192,21 +214,21 @@ import Vocabulary
 
     @Test func `of an event is unchanged`() throws {
         let hello = #"{"newest":3,"version":1,"word":"hello"}"#
-        try pin(news: .hello(ProtocolVersions(1...3)), hello, needs: "word")
-        try pin(news: .rule(path: "/x"), #"{"path":"/x","word":"rule"}"#, needs: "word")
-        try pin(news: .ready, #"{"word":"ready"}"#, needs: "word")
-        try pin(news: .stopped, #"{"word":"stopped"}"#, needs: "word")
+        try expectLine(event: .hello(ProtocolVersions(1...3)), hello, requires: "word")
+        try expectLine(event: .rule(path: "/x"), #"{"path":"/x","word":"rule"}"#, requires: "word")
+        try expectLine(event: .ready, #"{"word":"ready"}"#, requires: "word")
+        try expectLine(event: .stopped, #"{"word":"stopped"}"#, requires: "word")
         let callback = #"{"known":false,"number":3,"word":"callback"}"#
-        try pin(news: .callback(3, isKnown: false), callback, needs: "known number word")
+        try expectLine(event: .callback(3, isKnown: false), callback, requires: "known number word")
         let tried = #"{"answer":"ok","number":3,"outcome":"sent","word":"tried"}"#
-        try pin(news: .tried(3, Attempt(.sent, "ok")), tried, needs: "word")
+        try expectLine(event: .tried(3, Attempt(.sent, "ok")), tried, requires: "word")
         let worked = #"{"a":1,"number":3,"word":"worked"}"#
-        try pin(news: .worked(3, try parsed(worked)), worked, needs: "word")
+        try expectLine(event: .worked(3, try parsed(worked)), worked, requires: "word")
         let messages = #"""
             {"run":"R","table":[["a"],[]],"values":{"a":"b"},"word":"messages"}
             """#
         let order = MessageOrder(run: run, values: ["a": "b"], table: [["a"], []])
-        try pin(news: .messages(order), messages, needs: "word")
+        try expectLine(event: .messages(order), messages, requires: "word")
         let odd = #"""
             {"run":"R","table":[["a",1],2],"values":{"a":"b","c":1},"word":"messages"}
             """#

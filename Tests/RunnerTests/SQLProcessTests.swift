@@ -19,15 +19,15 @@ import Vocabulary
         SQLTask(connection: "Driver=SQLite3;Database=:memory:", statement: statement)
     }
 
-    /// Starts a statement that never ends, and answers its process.
-    private func begin(_ order: RunOrder, in fixture: RunFixture) async throws -> Int32 {
+    /// Starts `order`, and returns the id of the process that runs its statement.
+    private func startedProcess(of order: RunOrder, in fixture: RunFixture) async throws -> Int32 {
         await fixture.manager.start(order)
         try await requireEventually { await fixture.manager.process(of: order) != nil }
         let process = await fixture.manager.process(of: order)
         return try #require(process)
     }
 
-    private func spare(in fixture: RunFixture) async throws -> Int32 {
+    private func prestartedProcess(in fixture: RunFixture) async throws -> Int32 {
         #expect(try await fixture.run(.sql(task("SELECT 1"))).state == .succeeded)
         try await requireEventually { fixture.manager.spareIDs.count == 1 }
         return try #require(fixture.manager.spareIDs.first)
@@ -38,7 +38,7 @@ import Vocabulary
         let other = RunOrder.shell("sleep 60")
         await fixture.manager.start(other)
         let order = RunOrder.sql(task(Self.endless))
-        kill(try await begin(order, in: fixture), SIGKILL)
+        kill(try await startedProcess(of: order, in: fixture), SIGKILL)
         let report = try await fixture.report(of: order)
         #expect(report.state == .failed)
         #expect(report.reason.hasPrefix("the database driver exited unexpectedly (signal 9"))
@@ -79,11 +79,11 @@ import Vocabulary
 
     @Test func `is pre-started for the same tenant, and serves no other`() async throws {
         let fixture = try RunFixture()
-        let spare = try await spare(in: fixture)
+        let spare = try await prestartedProcess(in: fixture)
         let foreign = RunOrder.order(.sql(task(Self.endless)), tenant: "bank")
         let own = RunOrder.sql(task(Self.endless))
-        #expect(try await begin(foreign, in: fixture) != spare)
-        #expect(try await begin(own, in: fixture) == spare)
+        #expect(try await startedProcess(of: foreign, in: fixture) != spare)
+        #expect(try await startedProcess(of: own, in: fixture) == spare)
         for order in [foreign, own] {
             await fixture.manager.kill(order.kill())
             #expect(try await fixture.report(of: order).state == .killed)
@@ -99,10 +99,10 @@ import Vocabulary
         var host = RunnerHost()
         host.rulePath = try folder.write("", to: "rule")
         let fixture = try RunFixture(host: TaskHost(rules: .host(host)))
-        let spare = try await spare(in: fixture)
+        let spare = try await prestartedProcess(in: fixture)
         try folder.write("limit files 99", to: "rule")
         let order = RunOrder.sql(task(Self.endless))
-        let process = try await begin(order, in: fixture)
+        let process = try await startedProcess(of: order, in: fixture)
         let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
         #expect(limits.contains(#/Max open files +99 /#))
         await eventually("the former is gone") { kill(spare, 0) != 0 }
@@ -111,13 +111,13 @@ import Vocabulary
     }
 
     @Test func `that was pre-started is not left behind by a test`() async throws {
-        let spare = try await spare(in: RunFixture())
+        let spare = try await prestartedProcess(in: RunFixture())
         await eventually("it is reaped") { ProcessTable.entry(of: spare) == nil }
     }
 
     @Test func `that was pre-started and has died is replaced`() async throws {
         let fixture = try RunFixture()
-        kill(try await spare(in: fixture), SIGKILL)
+        kill(try await prestartedProcess(in: fixture), SIGKILL)
         try await requireEventually { fixture.manager.spareIDs.isEmpty }
         #expect(try await fixture.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
@@ -172,7 +172,7 @@ import Vocabulary
         var message = MessageTask(channel: "ops", template: .null)
         message.query = task("SELECT 'Ada' AS name, NULL AS none UNION ALL SELECT '☂', 'a\nb'")
         let order = RunOrder.order(.message(message))
-        let process = try await begin(order, in: fixture)
+        let process = try await startedProcess(of: order, in: fixture)
         try await requireEventually { await !fixture.manager.unansweredRequests.isEmpty }
         let tables = await fixture.manager.unansweredRequests.map { request in
             if case .messages(let messages) = request { messages.table } else { [[String]]() }

@@ -172,19 +172,20 @@ import Vocabulary
         #expect(report.state == .timedOut && !report.reason.contains("KILL"))
         let order = RunOrder.sql(sleep) { $0.killGrace = .seconds(30) }
         await fixture.manager.start(order)
+        // The pattern is split so that this query does not match itself.
         let seen = "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(30' || '0)%'"
         try await requireEventually {
-            try await answer(seen, database, fixture) == "out 1"
+            try await firstRow(seen, database, fixture) == "out 1"
         }
         await fixture.manager.kill(order.kill())
         #expect(try await fixture.report(of: order).state == .killed)
         try await requireEventually {
             let active = seen + " AND state = 'active'"
-            return try await answer(active, database, fixture) == "out 0"
+            return try await firstRow(active, database, fixture) == "out 0"
         }
     }
 
-    private func answer(
+    private func firstRow(
         _ statement: String,
         _ database: TestDatabase,
         _ fixture: RunFixture
@@ -232,14 +233,14 @@ import Vocabulary
 // MARK: Once
 
 extension SQLTaskTests {
-    private func once(_ database: TestDatabase) -> SQLTask {
+    private func insertOnce(_ database: TestDatabase) -> SQLTask {
         var task = task(database, "INSERT INTO effects VALUES (?)")
         task.parameters = ["{{run}}"]
         task.once = true
         return task
     }
 
-    private func prepare(_ database: TestDatabase, _ fixture: RunFixture) async throws {
+    private func createEffectsTable(_ database: TestDatabase, _ fixture: RunFixture) async throws {
         let table = task(database, "CREATE TABLE effects (run VARCHAR(64))")
         #expect(try await fixture.run(.sql(table)).state == .succeeded)
     }
@@ -249,20 +250,20 @@ extension SQLTaskTests {
     ) async throws {
         let database = try TestDatabase(kind)
         let fixture = try RunFixture()
-        try await prepare(database, fixture)
-        let first = RunOrder.sql(once(database))
+        try await createEffectsTable(database, fixture)
+        let first = RunOrder.sql(insertOnce(database))
         #expect(try await fixture.run(first).state == .succeeded)
         // Its node died before it could report: the same instant comes again.
-        let second = RunOrder.sql(once(database))
+        let second = RunOrder.sql(insertOnce(database))
         let report = try await fixture.run(second)
         #expect(report.state == .succeeded)
         let note = "note already committed by run \(first.grant.run); nothing was done"
         #expect(try await fixture.log(of: second) == [note])
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 1")
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 1")
         // Another instant, and another part of this one, are other effects.
-        let part = RunOrder.order(.sql(once(database)), shard: Shard(index: 2, of: 3))
+        let part = RunOrder.order(.sql(insertOnce(database)), shard: Shard(index: 2, of: 3))
         #expect(try await fixture.run(part).state == .succeeded)
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 2")
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 2")
     }
 
     @Test(arguments: kinds) func `with once, timers of one due time have an effect each`(
@@ -270,10 +271,11 @@ extension SQLTaskTests {
     ) async throws {
         let database = try TestDatabase(kind)
         let fixture = try RunFixture()
-        try await prepare(database, fixture)
+        try await createEffectsTable(database, fixture)
         let long = String(repeating: "k", count: 199)
+        // Only the last timer repeats an earlier one.
         for (key, round) in [("a", nil), ("b", nil), ("a", "2"), ("b", nil)] {
-            var order = RunOrder.sql(once(database))
+            var order = RunOrder.sql(insertOnce(database))
             order.grant = Grant(
                 run: order.grant.run,
                 key: order.grant.key,
@@ -284,7 +286,7 @@ extension SQLTaskTests {
             order.grant.inputs[InputName.round] = round
             #expect(try await fixture.run(order).state == .succeeded)
         }
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 3")
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 3")
     }
 
     @Test(arguments: kinds) func `with once, an attempt with an older fence is refused`(
@@ -292,17 +294,17 @@ extension SQLTaskTests {
     ) async throws {
         let database = try TestDatabase(kind)
         let fixture = try RunFixture()
-        try await prepare(database, fixture)
-        let newer = RunOrder.sql(once(database), fence: 43)
+        try await createEffectsTable(database, fixture)
+        let newer = RunOrder.sql(insertOnce(database), fence: 43)
         #expect(try await fixture.run(newer).state == .succeeded)
-        let report = try await fixture.run(.sql(once(database), fence: 41))
+        let report = try await fixture.run(.sql(insertOnce(database), fence: 41))
         #expect(report.state == .failed)
         #expect(
             report.reason.contains(
                 "refused: run \(newer.grant.run) already committed with the newer fencing token 43"
             )
         )
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 1")
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 1")
     }
 
     @Test(arguments: kinds) func `with once, a failure leaves no row and is tried again`(
@@ -311,36 +313,36 @@ extension SQLTaskTests {
         let database = try TestDatabase(kind)
         let fixture = try RunFixture()
         // The table of the effects is not there yet.
-        #expect(try await fixture.run(.sql(once(database))).state == .failed)
-        try await prepare(database, fixture)
-        #expect(try await fixture.run(.sql(once(database))).state == .succeeded)
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 1")
+        #expect(try await fixture.run(.sql(insertOnce(database))).state == .failed)
+        try await createEffectsTable(database, fixture)
+        #expect(try await fixture.run(.sql(insertOnce(database))).state == .succeeded)
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 1")
     }
 
     @Test func `with once, only one of many concurrent attempts takes effect`() async throws {
         let database = try TestDatabase(.postgres)
         let fixture = try RunFixture()
-        try await prepare(database, fixture)
-        let orders = (0..<12).map { _ in RunOrder.sql(once(database)) }
+        try await createEffectsTable(database, fixture)
+        let orders = (0..<12).map { _ in RunOrder.sql(insertOnce(database)) }
         for order in orders { await fixture.manager.start(order) }
         for order in orders {
             let report = try await fixture.report(of: order)
             #expect(report.state == .succeeded, "\(report.reason)")
         }
-        #expect(try await answer("SELECT count(*) FROM effects", database, fixture) == "out 1")
+        #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 1")
     }
 
     @Test func `with once, a user who cannot create the table is told what to create`() async throws
     {
         let database = try TestDatabase(.postgres)
         let fixture = try RunFixture()
-        try await prepare(database, fixture)
-        var poor = once(database)
-        poor.connection = poor.connection.replacing(
+        try await createEffectsTable(database, fixture)
+        var readOnly = insertOnce(database)
+        readOnly.connection = readOnly.connection.replacing(
             "ConnSettings={",
             with: "ConnSettings={SET default_transaction_read_only = on; "
         )
-        let report = try await fixture.run(.sql(poor))
+        let report = try await fixture.run(.sql(readOnly))
         #expect(report.state == .failed)
         #expect(report.reason.contains("CREATE TABLE rota_guard"))
     }

@@ -118,7 +118,7 @@ import Vocabulary
         }
     }
 
-    private func fixture(
+    private func fixtureAndOrder(
         _ secrets: [String: String],
         _ task: TaskSpec
     ) throws -> (
@@ -141,29 +141,30 @@ import Vocabulary
     func `a secret does not leak through the reason of a run or its notes`()
         async throws
     {
-        // What is not there is named by what is said of it.
+        // The errors quote the missing folder and driver, whose names contain the secret.
         var shell = ShellTask(command: "true")
         shell.directory = "/no/zebra-crossing"
         let sql = SQLTask(connection: "Driver=zebra-crossing", statement: "SELECT 1")
         for task in [TaskSpec.shell(shell), .sql(sql)] {
-            let (world, order) = try fixture(["KEY": "zebra-crossing"], task)
-            let report = try await world.run(order)
+            let (runFixture, order) = try fixtureAndOrder(["KEY": "zebra-crossing"], task)
+            let report = try await runFixture.run(order)
             #expect(report.state == .failed)
             #expect(report.reason.contains("***"), "\(report.reason)")
             #expect(!report.reason.contains("zebra"))
-            let log = try await world.log(of: order)
+            let log = try await runFixture.log(of: order)
             #expect(!log.contains { $0.contains("zebra") })
         }
     }
 
     @Test(.tags(.integration)) func `a secret does not leak in base64`() async throws {
+        // The three prefixes put the secret at each of the three alignments of base64.
         let command = #"for user in a ab abc; do printf %s "$user:$KEY" | base64; done"#
-        let (world, order) = try fixture(
+        let (runFixture, order) = try fixtureAndOrder(
             ["KEY": "zebra-crossing"],
             .shell(ShellTask(command: command))
         )
-        #expect(try await world.run(order).state == .succeeded)
-        let printed = try await world.log(of: order).filter { $0.hasPrefix("out ") }
+        #expect(try await runFixture.run(order).state == .succeeded)
+        let printed = try await runFixture.log(of: order).filter { $0.hasPrefix("out ") }
         #expect(printed == ["out YTp***w==", "out YWI6***c=", "out YWJjOn***"])
     }
 
@@ -179,8 +180,8 @@ import Vocabulary
         }
         for task in [once, together] {
             let secret = String(repeating: "s", count: 60_000)
-            let (world, order) = try fixture(["S": secret], .http(task))
-            let report = try await world.run(order)
+            let (runFixture, order) = try fixtureAndOrder(["S": secret], .http(task))
+            let report = try await runFixture.run(order)
             #expect(report.state == .failed)
             #expect(report.reason.contains("would exceed 4MB"), "\(report.reason)")
         }
@@ -191,12 +192,12 @@ import Vocabulary
     {
         var shell = ShellTask(command: #"printf '%s\n' 'zebra\"crossing'"#)
         shell.environment["NOTE"] = "{{json.parameters.note}}"
-        let (world, plain) = try fixture(["KEY": #"zebra"crossing"#], .shell(shell))
+        let (runFixture, plain) = try fixtureAndOrder(["KEY": #"zebra"crossing"#], .shell(shell))
         var order = plain
         order.spec.flow.parameters["note"] = JobParameter()
         order.grant.inputs["parameters.note"] = "x"
-        #expect(try await world.run(order).state == .succeeded)
-        #expect(try await world.log(of: order).contains("out ***"))
+        #expect(try await runFixture.run(order).state == .succeeded)
+        #expect(try await runFixture.log(of: order).contains("out ***"))
     }
 
     @Test(.tags(.integration)) func `a run with more secrets than can be masked is refused`()
@@ -204,10 +205,13 @@ import Vocabulary
     {
         var secrets: [String: String] = [:]
         for number in 0..<17 { secrets["S\(number)"] = String(repeating: "x", count: 65_000) }
-        let (world, order) = try fixture(secrets, .shell(ShellTask(command: "echo started")))
-        let report = try await world.run(order)
+        let (runFixture, order) = try fixtureAndOrder(
+            secrets,
+            .shell(ShellTask(command: "echo started"))
+        )
+        let report = try await runFixture.run(order)
         #expect(report.state == .failed)
         #expect(report.reason.contains("its secrets total 1105000 bytes"))
-        #expect(try await world.log(of: order) == ["note \(report.reason)"])
+        #expect(try await runFixture.log(of: order) == ["note \(report.reason)"])
     }
 }

@@ -20,7 +20,7 @@ import Vocabulary
         let server = try await MailServer(encryptionMode, certifiedBy: authority)
         defer { withExtendedLifetime(server) {} }
         let spec: Value = ["type": "mail", "url": .string(server.url), "from": "rota@x.example"]
-        return try await MessageDelivery(to: recipient, by: spec.with(fields)).tried()
+        return try await MessageDelivery(to: recipient, by: spec.with(fields)).sendOnce()
     }
 
     @Test func `comes from the host's full name, with bare addresses in ASCII`() async throws {

@@ -20,7 +20,7 @@ extension MessageDelivery {
     }
 
     /// One try by a runner that has read it from its line, on a host without sendmail.
-    func tried(addresses: String = "") async throws -> Attempt {
+    func sendOnce(addresses: String = "") async throws -> Attempt {
         let loop = EventLoop(name: "sender")
         defer { loop.stop() }
         let host = TaskHost(secrets: .init(folders: []), addresses: try AddressRule(addresses))
@@ -64,7 +64,7 @@ private final class Provider: Sendable {
     @Test func `follows a Telegram group to its new id, and reports that`() async throws {
         let bot = try Provider { $0["chat_id"] == "-7" ? (400, Self.moved) : (200, ["ok": true]) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
-        let attempt = try await MessageDelivery(to: "-7", by: spec).tried()
+        let attempt = try await MessageDelivery(to: "-7", by: spec).sendOnce()
         #expect(attempt.outcome == .sent && attempt.response.contains("change its id to -1007"))
         #expect(bot.bodies.map { $0.text("chat_id") } == ["-7", "-1007"])
     }
@@ -72,7 +72,7 @@ private final class Provider: Sendable {
     @Test func `follows a Telegram group's change of id only once`() async throws {
         let bot = try Provider { _ in (400, Self.moved) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
-        #expect(try await MessageDelivery(to: "-7", by: spec).tried().outcome == .refused)
+        #expect(try await MessageDelivery(to: "-7", by: spec).sendOnce().outcome == .refused)
         #expect(bot.bodies.count == 2)
     }
 
@@ -85,9 +85,9 @@ private final class Provider: Sendable {
         var delivery = try MessageDelivery(by: [
             "type": "pagerduty", "url": pager.url, "secret": "key",
         ])
-        #expect(try await delivery.tried().outcome == .sent)
+        #expect(try await delivery.sendOnce().outcome == .sent)
         delivery.message.isTest = true
-        let attempt = try await delivery.tried()
+        let attempt = try await delivery.sendOnce()
         #expect(attempt.outcome == .sent && attempt.response.hasPrefix(words))
         #expect(pager.bodies.map { $0.text("event_action") } == ["trigger", "trigger", "resolve"])
         #expect(Set(pager.bodies.map { $0.text("dedup_key") }) == [delivery.message.id])
@@ -101,7 +101,7 @@ private final class Provider: Sendable {
         let replicas: Value = [.string("http://127.0.0.1:\(hanging.port)"), taking.url]
         let spec: Value = ["type": "alertmanager", "url": failing.url, "replicas": replicas]
         let start = SystemClock.monotonic
-        let attempt = try await MessageDelivery(by: spec).tried()
+        let attempt = try await MessageDelivery(by: spec).sendOnce()
         #expect(start.duration(to: SystemClock.monotonic) < Sender.timeout)
         #expect(attempt == Attempt(.sent, "1 of 3 replicas accepted it: 200 {}"))
         #expect(taking.paths == ["/api/v2/alerts"] && failing.bodies == taking.bodies)
@@ -111,10 +111,10 @@ private final class Provider: Sendable {
         let hook = try Provider()
         var delivery = try MessageDelivery(by: ["type": "webhook", "url": hook.url])
         delivery.deadline = SystemClock.monotonic
-        let late = try await delivery.tried()
+        let late = try await delivery.sendOnce()
         #expect(late.outcome == .later && !late.isHostFailure && hook.bodies.isEmpty)
         delivery.deadline = SystemClock.monotonic.advanced(by: .seconds(3_600))
-        #expect(try await delivery.tried().outcome == .sent)
+        #expect(try await delivery.sendOnce().outcome == .sent)
     }
 
     @Test func `blames the host for its address rule, and for what it lacks`() async throws {
@@ -123,11 +123,11 @@ private final class Provider: Sendable {
         let folder = try TestFolder()
         let missing = folder.path("missing")
         let attempts = [
-            try await MessageDelivery(by: spec).tried(addresses: "deny 127.0.0.1"),
+            try await MessageDelivery(by: spec).sendOnce(addresses: "deny 127.0.0.1"),
             try await MessageDelivery(by: spec.with(["secret": .string("file:" + missing)]))
-                .tried(),
-            try await MessageDelivery(by: spec.with(["authorities": .string(missing)])).tried(),
-            try await MessageDelivery(to: "root", by: ["type": "sendmail"]).tried(),
+                .sendOnce(),
+            try await MessageDelivery(by: spec.with(["authorities": .string(missing)])).sendOnce(),
+            try await MessageDelivery(to: "root", by: ["type": "sendmail"]).sendOnce(),
         ]
         #expect(attempts.map(\.isHostFailure) == [true, true, true, true] && hook.bodies.isEmpty)
         #expect(attempts.map(\.outcome) == [.refused, .later, .later, .refused])
@@ -143,12 +143,13 @@ private final class Provider: Sendable {
 
     @Test func `does not blame the host for a response or a refused connection`() async throws {
         let hook = try Provider { _ in (503, [:]) }
-        let answered = try await MessageDelivery(by: ["type": "webhook", "url": hook.url]).tried()
+        let answered = try await MessageDelivery(by: ["type": "webhook", "url": hook.url])
+            .sendOnce()
         #expect(answered == Attempt(.later, "503 {}"))
         let closed = try SilentServer()
         closed.stop()
         let url = Value.string("http://127.0.0.1:\(closed.port)")
-        let shut = try await MessageDelivery(by: ["type": "webhook", "url": url]).tried()
+        let shut = try await MessageDelivery(by: ["type": "webhook", "url": url]).sendOnce()
         #expect(shut.response.contains("Connection refused") && !shut.isHostFailure)
     }
 }

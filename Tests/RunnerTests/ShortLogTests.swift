@@ -13,7 +13,7 @@ import Vocabulary
     private let now = MonotonicInstant(sinceBoot: .zero)
     private let run = RunID("R")
 
-    private func young(printing text: String) -> RunLog {
+    private func unopenedLog(printing text: String) -> RunLog {
         let log = RunLog(job: UID("a"), keep: Retention())
         log.canStoreWhole = true
         log.hide([Array("sesame".utf8)])
@@ -21,14 +21,14 @@ import Vocabulary
         return log
     }
 
-    /// As in a burst, however slow this machine is.
+    /// Starts `order` as if another run had just begun, however slow this machine is.
     private func start(_ order: RunOrder, in manager: isolated RunManager) {
         manager.logWriter.shortLogs.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
         manager.start(order)
     }
 
     /// Runs that end within the call that starts them, each with a line that says why.
-    private func refuse(_ count: Int, in manager: isolated RunManager) -> [RunOrder] {
+    private func startRefusedRuns(_ count: Int, in manager: isolated RunManager) -> [RunOrder] {
         manager.rely(on: nil)
         let orders = (0..<count).map { _ in
             RunOrder.order(.worker(WorkerTask(app: "a", handler: "h")))
@@ -38,7 +38,7 @@ import Vocabulary
     }
 
     @Test func `is stored whole, with its results and without its secrets`() {
-        let log = young(printing: "::set a=1\nopen sesame")
+        let log = unopenedLog(printing: "::set a=1\nopen sesame")
         #expect(log.next(at: now) == nil)
         #expect(log.takeWhole(of: run) == nil)
         log.finish(at: now, .epoch)
@@ -74,14 +74,14 @@ import Vocabulary
     }
 
     @Test func `is opened as soon as it is no longer short`() {
-        let log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
+        let log = unopenedLog(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
         #expect(log.next(at: now) != nil)
         log.finish(at: now, .epoch)
         #expect(log.takeWhole(of: run) == nil)
     }
 
     @Test func `has lost nothing if only the response was lost`() {
-        let log = young(printing: "a\n")
+        let log = unopenedLog(printing: "a\n")
         log.finish(at: now, .epoch)
         _ = log.takeWhole(of: run)
         log.failed(.append(LogBatch(), at: 0), .closed(run), at: now, .epoch)
@@ -100,12 +100,12 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `delays its report, except for a new node`(isGreeted: Bool) async throws {
+    func `delays its report, except for a new node`(hasNewNode: Bool) async throws {
         let fixture = try RunFixture()
         func begin(_ manager: isolated RunManager) -> RunOrder {
-            let order = refuse(1, in: manager)[0]
-            if isGreeted { manager.nodeConnected(servingAt: "") }
-            #expect(manager.reported.count == 1 && fixture.reports.count == (isGreeted ? 1 : 0))
+            let order = startRefusedRuns(1, in: manager)[0]
+            if hasNewNode { manager.nodeConnected(servingAt: "") }
+            #expect(manager.reported.count == 1 && fixture.reports.count == (hasNewNode ? 1 : 0))
             return order
         }
         let order = await begin(fixture.manager)
@@ -117,7 +117,7 @@ import Vocabulary
         let fixture = try RunFixture(sink: FlakySink(isShared: true))
         let earliest = SystemClock.monotonic + .seconds(2)
         func reportDeadline(_ manager: isolated RunManager) -> MonotonicInstant? {
-            let run = refuse(1, in: manager)[0].grant.run
+            let run = startRefusedRuns(1, in: manager)[0].grant.run
             return manager.reporter.heldReports[run]?.until
         }
         let deadline = try #require(await reportDeadline(fixture.manager))
@@ -135,19 +135,22 @@ import Vocabulary
     @Test func `shares its commit with runs that end at the same time`() async throws {
         let sink = FlakySink()
         let fixture = try RunFixture(sink: sink)
-        for order in await refuse(300, in: fixture.manager) { _ = try await fixture.log(of: order) }
+        for order in await startRefusedRuns(300, in: fixture.manager) {
+            _ = try await fixture.log(of: order)
+        }
+        // A commit holds at most 256 logs.
         #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
     }
 
-    @Test(arguments: [FlakySink.Availability.away, .mute])
+    @Test(arguments: [FlakySink.Availability.unavailable, .losingResponses])
     func `is stored once when the sink recovers`(availability: FlakySink.Availability) async throws
     {
         let sink = FlakySink(availability)
         let fixture = try RunFixture(sink: sink)
-        let order = await refuse(1, in: fixture.manager)[0]
+        let order = await startRefusedRuns(1, in: fixture.manager)[0]
         _ = try await fixture.report(of: order)
         #expect(await fixture.manager.isSinkDegraded)
-        sink.availability = .well
+        sink.availability = .working
         #expect(try await fixture.log(of: order).count == 1)
         try await requireEventually { fixture.journal.isEmpty }
     }

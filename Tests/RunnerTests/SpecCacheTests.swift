@@ -11,6 +11,7 @@ import Vocabulary
         let reader = SpecCache()
         // The first two are equal as strings, and name different files.
         let commands = ["cat \u{E9}", "cat e\u{301}"] + (0..<10).map { "echo \($0)" }
+        // All commands but the second share a digest.
         for index in [0, 1, 0, 1] + commands.indices + [0] {
             let spec = SharedSpec(JobSpec(task: .shell(ShellTask(command: commands[index]))))
             let digest = Digest(high: 0, low: index == 1 ? 1 : 0)

@@ -48,6 +48,7 @@ struct StuckRunTests {
         let order = RunOrder.shell("echo $$; exec sleep 84")
         await fixture.manager.start(order)
         let leader = try await firstNumber(order, fixture)
+        // The runner's loop is blocked, so that this test reaps the process first.
         let (isHeld, gate) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
         fixture.loop.call {
             isHeld.signal()

@@ -21,7 +21,7 @@ import Workers
     private func sendReport(
         _ state: String,
         _ text: String = "",
-        to life: RunFixture? = nil
+        to runner: RunFixture? = nil
     ) async throws -> Value? {
         let item: Value = [
             "run": .string(order.grant.run.text), "fence": 41, "state": .string(state),
@@ -31,11 +31,11 @@ import Workers
             ["app": "billing", "worker": "web3/1/x", "runs": [item]],
             tenant: "default"
         )
-        return await (life ?? fixture).manager.handleReport(report).runs[order.grant.run.text]
+        return await (runner ?? fixture).manager.handleReport(report).runs[order.grant.run.text]
     }
 
     /// The runner that finds the journal of the first.
-    private func nextLife() async throws -> RunFixture {
+    private func nextRunner() async throws -> RunFixture {
         let next = try RunFixture(sink: fixture.sink, folder: fixture.folder)
         await next.manager.adoptOrphans()
         return next
@@ -121,7 +121,7 @@ import Workers
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.lines.isEmpty
                 == false
         }
-        let next = try await nextLife()
+        let next = try await nextRunner()
         #expect(await next.manager.activeOrders.map(\.grant.run) == [order.grant.run])
         await next.manager.giveBack(order.grant.run)
         let answer = try await sendReport("running", to: next)
@@ -141,7 +141,7 @@ import Workers
 
     @Test func `that is completed after its runner's death is not lost`() async throws {
         _ = try await sendReport("started", "::progress 50\n")
-        let next = try await nextLife()
+        let next = try await nextRunner()
         #expect(try await sendReport("succeeded", "::set rows=12\n", to: next)?["taken"] == true)
         let report = try await next.report(of: order)
         #expect(report.state == .succeeded && report.results == ["rows": "12"])
@@ -152,24 +152,26 @@ import Workers
         _ text: String
     ) async throws {
         _ = try await sendReport("started", text)
-        let next = try await nextLife()
+        let next = try await nextRunner()
         #expect(try await sendReport("succeeded", to: next) == ["go": false])
         #expect(try await next.report(of: order).state == .lost)
     }
 
     @Test(arguments: [true, false])
-    func `that is killed is not a success after its runner's death`(isBefore: Bool) async throws {
+    func `that is killed is not a success after its runner's death`(
+        isKilledBeforeDeath: Bool
+    ) async throws {
         _ = try await sendReport("started")
-        if isBefore { await fixture.manager.kill(order.kill(grace: .seconds(60))) }
+        if isKilledBeforeDeath { await fixture.manager.kill(order.kill(grace: .seconds(60))) }
         _ = try await sendReport("running")
-        let next = try await nextLife()
-        if !isBefore { await next.manager.kill(order.kill(grace: .seconds(60))) }
+        let next = try await nextRunner()
+        if !isKilledBeforeDeath { await next.manager.kill(order.kill(grace: .seconds(60))) }
         _ = try await sendReport("succeeded", to: next)
         #expect(try await next.report(of: order).state == .lost)
     }
 
     @Test func `is not begun after its runner's death, nor ordered again`() async throws {
-        let next = try await nextLife()
+        let next = try await nextRunner()
         await next.manager.start(order)
         #expect(try await sendReport("started", to: next) == ["go": false])
         #expect(next.reports.isEmpty)

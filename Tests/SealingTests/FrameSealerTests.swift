@@ -25,10 +25,11 @@ import Testing
 
     @Test func `stop decrypting once one is missing, repeated, reordered or changed`() throws {
         let (header, frames) = sealed([[1], [2], [3]])
+        // Each list has the indices of the frames in the order of their arrival.
         for wrong in [[1], [0, 0], [1, 0], [0, 2]] {
             var opener = try #require(FrameOpener(key: key, header: header))
             let opened = wrong.map { opener.open(frames[$0])?.plain }
-            #expect(opened.last == .some(nil), "\(wrong)")
+            #expect(opened[wrong.count - 1] == nil, "\(wrong)")
         }
         for place in frames[0].indices {
             var opener = try #require(FrameOpener(key: key, header: header))

@@ -58,8 +58,8 @@ extension SourceFile {
         lines.indices.compactMap { index in
             let line = lines[index]
             let isTest = line.trimmed.hasPrefix("@Test")
-            guard isTest || line.has("func ") && !line.has("func `") && !line.isComment
-            else { return nil }
+            let isHelper = line.has("func ") && !line.has("func `") && !line.isComment
+            guard isTest || isHelper else { return nil }
             let close = line.prefix { $0 == " " } + "}"
             let end = line.hasSuffix("}") ? index : lines[index...].firstIndex { $0 == close }
             return FunctionText(number: index + 1, lines: lines[index...(end ?? index)])
@@ -73,12 +73,13 @@ extension SourceFile {
             "#expect", "expectGolden(", "await expect", "#require", "Issue.record(", "eventually(",
             "Eventually",
         ]
+        // Each round removes the functions that expect something, and then looks for their callers.
         var silent = functionTexts
         while true {
-            let looking = silent.filter { $0.mentions(anyOf: words) }
-            guard !looking.isEmpty else { return silent.filter(\.isTest).map(\.number) }
-            silent.removeAll { function in looking.contains { $0.number == function.number } }
-            words = looking.compactMap(\.name).map { $0 + "(" }
+            let expecting = silent.filter { $0.mentions(anyOf: words) }
+            guard !expecting.isEmpty else { return silent.filter(\.isTest).map(\.number) }
+            silent.removeAll { function in expecting.contains { $0.number == function.number } }
+            words = expecting.compactMap(\.name).map { $0 + "(" }
         }
     }
 }

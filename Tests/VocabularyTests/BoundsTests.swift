@@ -66,6 +66,7 @@ import Vocabulary
                 return value
             }
         }
+        // Each value has 1 KiB, so the 4,097th is the first beyond 4 MiB.
         #expect(filledIn == 4_097)
     }
 }

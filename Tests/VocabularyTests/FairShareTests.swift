@@ -16,6 +16,7 @@ import Vocabulary
         return room
     }
 
+    /// Each case has the slots, whether tenants and whether jobs share them, and what one job gets.
     @Test(arguments: [
         (64, false, false, 60), (64, false, true, 60), (64, true, true, 57), (256, true, true, 225),
         (4, false, false, 4), (4, false, true, 3), (2, true, true, 1), (1, true, true, 1),

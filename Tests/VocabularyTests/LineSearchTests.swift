@@ -8,6 +8,7 @@ import Vocabulary
     func `finds the line that the pattern finds, for any chunk boundaries`(text: String) throws {
         let pattern = try BytePattern(text)
         let (start, alphabet) = (try LineSearch(text), Array("ab \n".utf8))
+        // Read in base 4, the numbers give every text of six characters from the alphabet.
         for number in 0..<4_096 {
             let input = (0..<6).map { alphabet[number >> (2 * $0) & 3] }
             var lines = input.split(separator: 0x0A, omittingEmptySubsequences: false)

@@ -33,6 +33,7 @@ import Workers
 
     @Test func `without a report it outlasts the longest lease, and is lost, not returned`() {
         let lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(1_000))
+        // The longest lease is 20 s, and a worker has 500 ms more to cancel its handler.
         #expect(lease.deadline == time(21_500))
         #expect(lease.expiry.state == .lost)
     }
@@ -65,6 +66,7 @@ import Workers
         #expect(try sendReport("started", to: &lease, at: 1_000).response == ["go": true])
         lease.revoke()
         #expect(try sendReport("running", to: &lease, at: 3_000).response == WorkResponse.refusal)
+        // The lease of 6 s was granted at 1 s, and the margin for cancelling is 500 ms.
         #expect(lease.deadline == time(7_500))
         #expect(try sendReport("succeeded", to: &lease, at: 4_000).end?.state == .succeeded)
     }

@@ -16,6 +16,7 @@ import Workers
         )
     }
 
+    /// Advances the machine to the time `seconds`, and returns its actions.
     private mutating func step(_ seconds: Double) -> [OfferMachine.Action] {
         machine.expire(at: at(seconds))
         return machine.step(at: at(seconds))
@@ -105,6 +106,7 @@ import Workers
     @Test mutating func `forget a worker that has not polled for 30 s`() throws {
         machine.open(try poll("a"), as: 1, at: at(0))
         #expect(step(25) == [.respond(poll: 1, offers: [])])
+        // The 30 s count from the end of the poll.
         #expect(step(54) == [] && !machine.isIdle)
         #expect(step(55) == [] && machine.isIdle)
     }

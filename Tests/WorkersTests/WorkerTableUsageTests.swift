@@ -53,6 +53,7 @@ import Workers
             ]
             machine.open(try WorkPoll(poll, tenant: "acme"), as: number, at: at(0))
         }
+        // A worker takes one entry, and 15 more for its 254,000 bytes of names, at 16 KiB each.
         #expect(machine.slots.count == WorkerTableUsage.appLimit / 16)
     }
 

@@ -12,6 +12,7 @@ import Vocabulary
     @Test(arguments: [(0, 64), (63, 64), (999, 1), (999, 5)])
     func `does not wait without a backlog, or with few slots`(waiting: Int, slots: Int) {
         var ends = CompletionBatch()
+        // A delay of zero means to flush now, and `nil` that the earlier delay still applies.
         let waits = (1...2).map { _ in ends.add(report, waiting: waiting, slots: slots) }
         #expect(waits == [.zero, nil])
     }
@@ -21,6 +22,7 @@ import Vocabulary
         for round in 0...1 {
             let waits = (1...4).map { _ in ends.add(report, waiting: 9, slots: 9) }
             #expect(waits == [CompletionBatch.maxDelay, nil, .zero, nil])
+            // The previous batch is gone, and the current one can be taken only once.
             let taken = [round - 1, round, round].map { ends.take($0)?.count }
             #expect(taken == [nil, 4, nil])
         }

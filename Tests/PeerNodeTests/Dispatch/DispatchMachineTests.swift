@@ -15,7 +15,7 @@ import Vocabulary
     private static let (a, b) = (UID("0011223344556677aa"), UID("0011223344556677bb"))
     private static let session = SessionID(7)
 
-    /// A node with two jobs that are due every minute.
+    /// A node with two jobs that are due every minute; it starts at Unix time 1_780_272_000.
     private struct Node {
         private let start = Instant(unixSeconds: 1_780_272_000)
         private let name = NodeName("n1")
@@ -56,7 +56,7 @@ import Vocabulary
             _ = at(0, .scheduler(.cursors([a: start, b: start])))
         }
 
-        /// So many seconds after the start.
+        /// Handles `event`, `seconds` after the start, and returns the machine's actions.
         mutating func at(
             _ seconds: Double,
             _ event: DispatchMachine.Event
@@ -69,7 +69,7 @@ import Vocabulary
             return machine.handle(event, at: now)
         }
 
-        /// The claim that is due after a minute.
+        /// Returns the id under which the claim of the first minute asks for its definitions.
         mutating func firstClaim() throws -> RequestID {
             let actions = at(60.1, .scheduler(.deadlineReached))
             let ids = actions.compactMap {
@@ -137,7 +137,9 @@ import Vocabulary
             var options = node.at(90, .scheduler(.deadlineReached))
             options += node.at(90, .scheduler(.cursors([Self.a: start, Self.b: start])))
             options += node.at(90, .scheduler(.deadlineReached))
-            guard case .loadDefinitions(let id, let uids)? = options.first(where: \.isDefine) else {
+            guard
+                case .loadDefinitions(let id, let uids)? = options.first(where: \.isLoadDefinitions)
+            else {
                 return []
             }
             return node.at(90, .definitionsLoaded(id, node.definitions(uids))).flatMap {
@@ -197,14 +199,14 @@ import Vocabulary
     }
 
     @Test func `an approval takes no slot`() throws {
-        func claims(of task: TaskSpec) throws -> Bool {
+        func claimsAgainWithTwoOpenRuns(of task: TaskSpec) throws -> Bool {
             var node = Node(slots: 2) { $0.task = task }
             let id = try node.sentClaim()
             _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
-            return node.at(120.1, .scheduler(.deadlineReached)).contains(where: \.isDefine)
+            return node.at(120.1, .scheduler(.deadlineReached)).contains(where: \.isLoadDefinitions)
         }
-        #expect(try claims(of: .approval(ApprovalTask())))
-        #expect(try !claims(of: .shell(ShellTask(command: "true"))))
+        #expect(try claimsAgainWithTwoOpenRuns(of: .approval(ApprovalTask())))
+        #expect(try !claimsAgainWithTwoOpenRuns(of: .shell(ShellTask(command: "true"))))
     }
 
     @Test func `a job's catch-up and its waiting start are claimed together`() throws {
@@ -236,12 +238,13 @@ import Vocabulary
     @Test func `nothing is claimed while the runner is outdated`() {
         var node = Node()
         _ = node.at(1, .runner(isOutdated: true))
-        #expect(node.at(60.1, .scheduler(.deadlineReached)).filter(\.isDefine).isEmpty)
-        #expect(node.at(60.2, .runner(isOutdated: false)).filter(\.isDefine).count == 1)
+        #expect(node.at(60.1, .scheduler(.deadlineReached)).filter(\.isLoadDefinitions).isEmpty)
+        #expect(node.at(60.2, .runner(isOutdated: false)).filter(\.isLoadDefinitions).count == 1)
     }
 
     @Test func `an order says when a run that it must exclude could begin`() throws {
         let next = Instant(unixSeconds: 1_780_272_120)
+        // `endOfTime` means that no such run can begin, and `epoch` that one could begin at once.
         let table: [((inout JobSpec) -> Void, Instant)] = [
             ({ _ in }, next),
             ({ $0.overlap = .queue }, next),
@@ -269,13 +272,16 @@ import Vocabulary
         _ = node.at(1, .pendingStarts([], waiting: [:]))
         let id = try node.sentClaim()
         _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
-        func told(after event: DispatchMachine.Event) -> [Int64] {
+        let (atOnce, nextMinute, nextHour): (Int64, Int64, Int64) = (
+            0, 1_780_272_120, 1_780_275_600
+        )
+        func successorTimes(after event: DispatchMachine.Event) -> [Int64] {
             node.at(61, event).compactMap {
                 if case .successor(_, let time) = $0 { time.unixSeconds } else { nil }
             }
         }
-        #expect(told(after: .pendingStarts([], waiting: [Self.a: 1])) == [0])
-        #expect(told(after: .pendingStarts([], waiting: [:])) == [1_780_272_120])
+        #expect(successorTimes(after: .pendingStarts([], waiting: [Self.a: 1])) == [atOnce])
+        #expect(successorTimes(after: .pendingStarts([], waiting: [:])) == [nextMinute])
         var entry = JobEntry(
             uid: Self.a,
             name: ObjectKey(tenant: "default", kind: .job, name: Self.a.text),
@@ -283,7 +289,7 @@ import Vocabulary
             job: Job(spec: JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@hourly")),
             createdAt: .epoch
         )
-        #expect(told(after: .scheduler(.put([entry]))) == [1_780_275_600])
+        #expect(successorTimes(after: .scheduler(.put([entry]))) == [nextHour])
         // From here on it follows the other job, which is due every minute.
         entry.job.spec.schedule = nil
         entry.job.spec.flow.after = ["b": .succeeded]
@@ -299,14 +305,14 @@ import Vocabulary
             spec: entry.job.spec,
             links: entry.job.links
         )
-        #expect(told(after: .surveyed(survey)) == [1_780_272_120])
+        #expect(successorTimes(after: .surveyed(survey)) == [nextMinute])
         survey.running = [Self.b]
-        #expect(told(after: .surveyed(survey)) == [0])
+        #expect(successorTimes(after: .surveyed(survey)) == [atOnce])
         survey.running = []
-        #expect(told(after: .surveyed(survey)) == [])
-        #expect(told(after: .surveyed(survey)) == [1_780_272_120])
+        #expect(successorTimes(after: .surveyed(survey)) == [])
+        #expect(successorTimes(after: .surveyed(survey)) == [nextMinute])
         entry.job.spec.nodeLoss = .retry(limit: 1)
-        #expect(told(after: .scheduler(.put([entry]))) == [0])
+        #expect(successorTimes(after: .scheduler(.put([entry]))) == [atOnce])
     }
 
     @Test(arguments: RequiredOutcome.allCases, RequiredOutcome.allCases)
@@ -338,7 +344,8 @@ import Vocabulary
         let told = node.at(61, .surveyed(survey)).compactMap {
             if case .successor(_, let time) = $0 { time } else { nil }
         }
-        #expect(told == (second != .succeeded || third == .ended ? [.epoch] : []))
+        let wouldStartFollower = second != .succeeded || third == .ended
+        #expect(told == (wouldStartFollower ? [.epoch] : []))
     }
 
     @Test func `after an outage, ends have time to reach the store before claims`() {
@@ -386,8 +393,8 @@ import Vocabulary
         let actions = node.at(60.3, .ended([RunReport(grant(Self.a), .returned, nil, ending)]))
         let ends = actions.compactMap { if case .finish(let run) = $0 { run } else { nil } }
         #expect(ends.map { $0.completion(chance: 0.5).retryDelay } == [.zero])
-        let whileFull = node.at(120.1, .scheduler(.deadlineReached)).filter(\.isDefine)
-        let afterwards = node.at(120.2, .host(canStart: true)).filter(\.isDefine)
+        let whileFull = node.at(120.1, .scheduler(.deadlineReached)).filter(\.isLoadDefinitions)
+        let afterwards = node.at(120.2, .host(canStart: true)).filter(\.isLoadDefinitions)
         #expect(whileFull.isEmpty && !afterwards.isEmpty)
     }
 
@@ -404,5 +411,7 @@ import Vocabulary
 }
 
 extension DispatchMachine.Action {
-    fileprivate var isDefine: Bool { if case .loadDefinitions = self { true } else { false } }
+    fileprivate var isLoadDefinitions: Bool {
+        if case .loadDefinitions = self { true } else { false }
+    }
 }

@@ -35,8 +35,8 @@ import Vocabulary
             let (ours, stranger) = (try #require(store.won.first), RunID("01FORGOTTEN"))
             let open = [ours, stranger].map(HeldStore.record)
             // The claim is in the store, and nobody here knows yet that it was won.
-            let haste = await dispatcher.unknownRuns(among: open, within: .milliseconds(100))
-            #expect(haste == nil, "a guess")
+            let tooEarly = await dispatcher.unknownRuns(among: open, within: .milliseconds(100))
+            #expect(tooEarly == nil, "a guess")
             async let unknown = dispatcher.unknownRuns(among: open, within: .seconds(60))
             store.gate.open()
             #expect(await unknown?.map(\.id) == [stranger])
@@ -57,19 +57,21 @@ import Vocabulary
 
     @Test func `a forgotten run is reported once, however late the check`() async {
         let told = Mutex<[Completion]>([])
-        let living = Mutex<[SessionID?]>([nil, nil])
-        let guesses = Mutex(1)
+        // The check is held up by a missing session twice, a failed read three times, and an
+        // undecided dispatcher once.
+        let currentSessions = Mutex<[SessionID?]>([nil, nil])
+        let undecidedChecks = Mutex(1)
         var runs = ForgottenRuns(
             store: LateStore(failures: 3),
             current: {
-                living.withLock { $0.popLast() ?? HeldStore.session }
+                currentSessions.withLock { $0.popLast() ?? HeldStore.session }
             },
             unknown: { open in
-                let isGuess = guesses.withLock { guesses in
-                    defer { guesses = max(0, guesses - 1) }
-                    return guesses > 0
+                let isUndecided = undecidedChecks.withLock { undecidedChecks in
+                    defer { undecidedChecks = max(0, undecidedChecks - 1) }
+                    return undecidedChecks > 0
                 }
-                return isGuess ? nil : open
+                return isUndecided ? nil : open
             },
             finish: { item in told.withLock { $0.append(item.completion) } },
             log: DaemonLog(name: "test", minimumLevel: .error)
@@ -111,7 +113,7 @@ import Vocabulary
     }
 }
 
-/// Reports an open run after a delay.
+/// Fails its first `failures` reads, and then reports one run for as long as that is open.
 private final class LateStore: PartialStore {
     let isOpen = Mutex(true)
     private let failures: Mutex<Int>

@@ -24,7 +24,10 @@ import Vocabulary
     private var definitions: [UID: JobDefinition] = [:]
     private var started: [String] = []
 
-    /// Each job is due at its own second of every minute, but for the first three.
+    /// Sets up jobs that are named `tenant-suffix`, each due at one second of every minute.
+    ///
+    /// The jobs of the tenant `plain` and those with the suffix `p` are plain. The others use a
+    /// pool, and so are claimed in their tenant's lane.
     init() {
         let me = NodeName("n1")
         let scheduler = SchedulerMachine(
@@ -67,7 +70,7 @@ import Vocabulary
 
     private var cursors: [UID: Instant] { definitions.mapValues { _ in start } }
 
-    /// The claims that are sent, so many seconds after the start.
+    /// Handles `event`, `seconds` after the start, and returns the claims that are sent.
     private mutating func at(_ seconds: Int, _ event: DispatchMachine.Event) -> [Claim] {
         let elapsed = Duration.seconds(seconds)
         let now = Moment(
@@ -102,7 +105,7 @@ import Vocabulary
         return .claimed(claim.id, outcomes)
     }
 
-    private func parts(_ numbers: ClosedRange<Int>, of job: String) -> [PendingStart] {
+    private func pendingShards(_ numbers: ClosedRange<Int>, of job: String) -> [PendingStart] {
         numbers.map { number in
             PendingStart(
                 id: PendingStartID(Int64(number)),
@@ -161,7 +164,7 @@ import Vocabulary
         throws
     {
         let shop = try stallTenant()
-        let pendingStarts = parts(1...20, of: "shop-1")
+        let pendingStarts = pendingShards(1...20, of: "shop-1")
         #expect(at(3, .scheduler(.pendingStarts(pendingStarts))) == [])
         #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
         var claims = [shop]
@@ -177,11 +180,11 @@ import Vocabulary
     @Test mutating func `a freed slot bypasses items that wait for a full lane`() throws {
         _ = try stallTenant()
         // These take all free slots but one, which the shop has to leave to the other tenants.
-        let others = parts(1...1, of: "plain-4") + parts(2...2, of: "mill-p")
+        let others = pendingShards(1...1, of: "plain-4") + pendingShards(2...2, of: "mill-p")
         let filling = try #require(at(3, .scheduler(.pendingStarts(others))).first)
         try #require(filling.jobs.count == 2)
         #expect(at(3, win(filling)) == [])
-        let waiting = parts(4...40, of: "shop-1") + parts(41...41, of: "shop-p")
+        let waiting = pendingShards(4...40, of: "shop-1") + pendingShards(41...41, of: "shop-p")
         #expect(at(3, .scheduler(.pendingStarts(waiting))) == [])
         let end = RunReport(
             run: RunID("plain-1/0"),

@@ -25,27 +25,31 @@ import Vocabulary
 
     @Test func `loses a node without a session only after ten seconds`() {
         let time = { MonotonicInstant(sinceBoot: .seconds($0 as Int)) }
-        var doubts = NodeHealth.Conditions()
-        #expect(!doubts.hasLostSession(at: time(100)))
-        doubts.untrustedSince = time(100)
-        #expect([109, 110].map { doubts.hasLostSession(at: time($0)) } == [false, true])
+        var conditions = NodeHealth.Conditions()
+        #expect(!conditions.hasLostSession(at: time(100)))
+        conditions.untrustedSince = time(100)
+        #expect([109, 110].map { conditions.hasLostSession(at: time($0)) } == [false, true])
     }
 
     @Test func `has the live nodes, and each node's own view of its health prevails`() {
         let members = [
             member("n1"), member("n2"), member("n3", .node, .suspect), member("m1", .master),
         ]
-        var doubts = NodeHealth.Conditions()
-        doubts.isStale = true
-        doubts.isClockSkewed = true
-        doubts.isRunnerUnresponsive = true
-        let race = members.candidates(NodeName("n1"), isDraining: true, conditions: doubts)
-        #expect(race.map(\.name.text) == ["n1", "n2"])
-        #expect(race.map(\.isDraining) == [true, false])
-        #expect(race.map(\.isStale) == [true, false])
-        #expect(race.map(\.isRunnerUnresponsive) == [true, false])
-        #expect(race.map(\.isClockSkewed) == [true, false])
+        var conditions = NodeHealth.Conditions()
+        conditions.isStale = true
+        conditions.isClockSkewed = true
+        conditions.isRunnerUnresponsive = true
+        let candidates = members.candidates(
+            NodeName("n1"),
+            isDraining: true,
+            conditions: conditions
+        )
+        #expect(candidates.map(\.name.text) == ["n1", "n2"])
+        #expect(candidates.map(\.isDraining) == [true, false])
+        #expect(candidates.map(\.isStale) == [true, false])
+        #expect(candidates.map(\.isRunnerUnresponsive) == [true, false])
+        #expect(candidates.map(\.isClockSkewed) == [true, false])
         // Half the round trip is uncertainty; its own clock has none.
-        #expect(race.map(\.clockOffset) == [.zero, .seconds(2)])
+        #expect(candidates.map(\.clockOffset) == [.zero, .seconds(2)])
     }
 }

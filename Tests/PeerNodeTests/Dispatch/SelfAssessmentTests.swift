@@ -17,32 +17,33 @@ import Vocabulary
             )
         }
         let terms = Eligibility.Requirements(of: JobSpec(task: .shell(ShellTask(command: "true"))))
-        func eligible(_ doubts: NodeHealth.Conditions) -> [String] {
+        func eligible(_ conditions: NodeHealth.Conditions) -> [String] {
             let candidates = members.candidates(
                 NodeName("b"),
                 isDraining: false,
-                conditions: doubts
+                conditions: conditions
             )
             return Eligibility(of: terms, among: candidates).eligible.map(\.name.text)
         }
-        var doubts = NodeHealth.Conditions()
-        doubts.isClockSkewed = true
-        #expect(eligible(doubts) == ["a", "c"])
-        doubts.areClocksSplit = true
-        #expect(eligible(doubts) == ["a", "b", "c"])
+        var conditions = NodeHealth.Conditions()
+        conditions.isClockSkewed = true
+        #expect(eligible(conditions) == ["a", "c"])
+        conditions.areClocksSplit = true
+        #expect(eligible(conditions) == ["a", "b", "c"])
     }
 
     @Test func `a list is stale once it has lagged for the timeout, until it catches up`() {
         var freshness = Freshness(timeout: .seconds(2))
-        func news(_ isLevel: Bool, _ seconds: Int) -> Bool? {
+        // Returns whether the list is stale, or `nil` if that has not changed.
+        func staleness(isCaughtUp: Bool, _ seconds: Int) -> Bool? {
             freshness.update(
-                isCaughtUp: isLevel,
+                isCaughtUp: isCaughtUp,
                 at: MonotonicInstant(sinceBoot: .seconds(seconds))
             )
         }
-        #expect(news(false, 1) == nil && news(true, 2) == nil)
-        #expect(news(false, 3) == nil && news(false, 4) == nil)
-        #expect(news(false, 5) == true && news(false, 9) == nil)
-        #expect(news(true, 10) == false && news(true, 11) == nil)
+        #expect(staleness(isCaughtUp: false, 1) == nil && staleness(isCaughtUp: true, 2) == nil)
+        #expect(staleness(isCaughtUp: false, 3) == nil && staleness(isCaughtUp: false, 4) == nil)
+        #expect(staleness(isCaughtUp: false, 5) == true && staleness(isCaughtUp: false, 9) == nil)
+        #expect(staleness(isCaughtUp: true, 10) == false && staleness(isCaughtUp: true, 11) == nil)
     }
 }

@@ -8,11 +8,12 @@ import Vocabulary
 
 @testable import PeerNode
 
+/// Unless a test says otherwise, the node has 8 slots, of which timers may take 6.
 @Suite struct `A node with timers` {
     @Test(arguments: [Duration.zero, .seconds(3_600), .seconds(-3_600)], [true, false])
-    func `starts one at its time by the store's clock`(skew: Duration, isTold: Bool) throws {
+    func `starts one at its time by the store's clock`(skew: Duration, isAnnounced: Bool) throws {
         var node = try TimerNode(skew: skew)
-        try node.set(in: .milliseconds(isTold ? 700 : 60_700), isTold: isTold)
+        try node.set(in: .milliseconds(isAnnounced ? 700 : 60_700), isAnnounced: isAnnounced)
         try node.wait(.seconds(70))
         let timer = try #require(node.timers(.running).first)
         #expect(timer.run?.claimedAt == timer.plan.due && node.started.count == 1)
@@ -31,7 +32,7 @@ import Vocabulary
 
     @Test func `finds one that is already due, even if its announcement is lost`() throws {
         var node = try TimerNode()
-        try node.set(in: .zero, isTold: false)
+        try node.set(in: .zero, isAnnounced: false)
         try node.wait(.seconds(2))
         #expect(node.started.count == 1)
     }
@@ -40,6 +41,7 @@ import Vocabulary
         var node = try TimerNode()
         try node.set(100, in: .seconds(600))
         try node.wait(.seconds(60))
+        // The summary is read at the start, and then every two seconds.
         #expect(node.claims == 0 && node.summaries == 31)
         var plain = try TimerNode { $0.spec.timers = nil }
         try plain.wait(.seconds(60))
@@ -58,6 +60,8 @@ import Vocabulary
         var node = try TimerNode(slots: 64)
         try node.set(200, in: .zero)
         for order in node.started.prefix(24) { try node.end(order) }
+        // The first claim starts 45 timers. The second refills the slots of 23, which is half of
+        // them, and the 24th slot has to wait.
         #expect(node.claims == 2 && node.started.count == 45 + 23)
         #expect(node.timers(.done).count == 24)
         try node.wait(CompletionBatch.maxDelay)
@@ -73,7 +77,7 @@ import Vocabulary
         #expect(node.started.count == taken)
     }
 
-    private func burst(slowCallLimit: Int = 20) throws -> TimerNode {
+    private func nodeWithDueCalls(slowCallLimit: Int = 20) throws -> TimerNode {
         var node = try TimerNode(slowCallLimit: slowCallLimit) {
             $0.spec.task = .http(HTTPTask(url: "http://localhost/"))
         }
@@ -83,7 +87,7 @@ import Vocabulary
 
     @Test(arguments: [(true, 20, 19 + 6), (true, 0, 6), (false, 20, 6)])
     func `frees the slots of some slow calls`(areSlow: Bool, limit: Int, open: Int) throws {
-        var node = try burst(slowCallLimit: limit)
+        var node = try nodeWithDueCalls(slowCallLimit: limit)
         for _ in 0..<6 {
             try node.wait(.milliseconds(250))
             if areSlow { try node.handle(.slowCalls(node.started.map(\.grant.run))) }
@@ -92,7 +96,7 @@ import Vocabulary
     }
 
     @Test func `has no more quick calls open in the store than its share of slots`() throws {
-        var node = try burst()
+        var node = try nodeWithDueCalls()
         for round in 0..<10 {
             try node.wait(.milliseconds(125))
             #expect(node.timers(.running).count == 6)
@@ -101,7 +105,7 @@ import Vocabulary
     }
 
     @Test func `claims nothing while slow calls' unrecorded ends fill its share`() throws {
-        var node = try burst()
+        var node = try nodeWithDueCalls()
         try node.wait(.milliseconds(250))
         try node.handle(.slowCalls(node.started.map(\.grant.run)))
         node.confirmsEnds = false
@@ -197,7 +201,7 @@ import Vocabulary
         throws
     {
         var node = try TimerNode()
-        try node.set(in: .zero, isTold: false)
+        try node.set(in: .zero, isAnnounced: false)
         try node.claim(as: node.session)
         try node.wait(.seconds(10))
         #expect(node.timers(.running).map { $0.attempts.map(\.state) } == [[.returned, .open]])
@@ -216,7 +220,7 @@ import Vocabulary
     ) throws {
         let names = (0..<peers).map { "peer-\($0)" }
         var node = try TimerNode(beside: names)
-        try node.set(in: .zero, isTold: false)
+        try node.set(in: .zero, isAnnounced: false)
         try node.claim(as: node.session)
         // Each change of its tags, as when workers reconnect, causes another read of the summary.
         for count in 1...3 {
@@ -235,7 +239,7 @@ import Vocabulary
             term: .seconds(10),
             at: node.clock
         )
-        try node.set(in: .zero, isTold: false)
+        try node.set(in: .zero, isAnnounced: false)
         try node.claim(as: other)
         try node.wait(.seconds(60))
         #expect(node.started.isEmpty)

@@ -20,8 +20,9 @@ struct TimerNode {
     private(set) var elapsed = Duration.zero
     private(set) var started: [RunOrder] = []
     private(set) var killed: [RunID] = []
-    /// How often it has asked the store.
+    /// The times at which, as the runner was told, a run's successor could begin.
     private(set) var successors: [Instant] = []
+    /// How often it has read the store's summary of timers.
     private(set) var summaries = 0
     private(set) var claims = 0
     /// Whether the answer to the next claim is lost.
@@ -100,8 +101,8 @@ struct TimerNode {
         store.timers(.page(Self.uid, state, after: nil, limit: .max))
     }
 
-    /// Sets timers as another member would; `isTold`: whether its announcement arrives.
-    mutating func set(_ count: Int = 1, in delay: Duration, isTold: Bool = true) throws {
+    /// Sets timers as another member would; `isAnnounced`: whether its announcement arrives.
+    mutating func set(_ count: Int = 1, in delay: Duration, isAnnounced: Bool = true) throws {
         let changes = (0..<count).map {
             TimerChange(
                 .set(TimerSetting(.after(delay), requestToken: 0)),
@@ -109,7 +110,7 @@ struct TimerNode {
             )
         }
         let outcome = try order(.change(changes, revision: revision, capacity: .max))
-        if isTold, let hint = TimerHint(outcome.dueSoon, of: Self.uid) {
+        if isAnnounced, let hint = TimerHint(outcome.dueSoon, of: Self.uid) {
             try handle(.timers(.hint(hint)))
         }
     }

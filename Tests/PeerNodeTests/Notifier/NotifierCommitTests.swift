@@ -79,35 +79,37 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     @Test func `stay within the byte and write limits, and never split related changes`()
         async throws
     {
-        let narrow = SizeLimitedStore()
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore()
+        var committer = try await limited.committer()
         committer.pending.add(each: (0..<1_100).map { change("small\($0)", bytes: 1) })
         for name in ["a", "b"] {
             committer.pending.add(together: (0..<3).map { change("\(name)\($0)", bytes: 100_000) })
         }
-        try await narrow.commit(&committer)
-        #expect(narrow.commits.withLock { $0.map(\.count) } == [1_000, 103, 3])
+        try await limited.commit(&committer)
+        // A commit takes 1,000 writes. The second has the other 100 small ones and the group a,
+        // which leaves too few bytes for the group b.
+        #expect(limited.commits.withLock { $0.map(\.count) } == [1_000, 103, 3])
     }
 
     @Test func `shrink for a store with a lower limit, and lose nothing`() async throws {
-        let narrow = SizeLimitedStore(bytes: 50_000)
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore(bytes: 50_000)
+        var committer = try await limited.committer()
         let keys = (0..<100).map { "k\($0)" }
         committer.pending.add(together: keys.map { change($0, bytes: 4_000) })
-        try await narrow.commit(&committer)
-        #expect(narrow.commits.withLock { Array($0.joined()) } == keys)
+        try await limited.commit(&committer)
+        #expect(limited.commits.withLock { Array($0.joined()) } == keys)
     }
 
     @Test func `set aside an oversized change, report it, and continue`() async throws {
-        let narrow = SizeLimitedStore()
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore()
+        var committer = try await limited.committer()
         var long = change("whole", bytes: 2 << 20)
         long.substitute = [.put("abridged", [1])]
         let incident = change("incident", bytes: 2 << 20, of: "mill")
         committer.pending.add(each: [long, incident, change("next", bytes: 1, of: "bank")])
-        try await narrow.commit(&committer)
-        #expect(narrow.commits.withLock { Array($0.joined()) } == ["abridged", "next"])
-        let troubles = try await narrow.record().incidents(
+        try await limited.commit(&committer)
+        #expect(limited.commits.withLock { Array($0.joined()) } == ["abridged", "next"])
+        let troubles = try await limited.record().incidents(
             since: SystemClock.wall,
             at: SystemClock.wall
         )
@@ -115,39 +117,39 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `advance the event position only with the last of their changes`() async throws {
-        let narrow = SizeLimitedStore()
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore()
+        var committer = try await limited.committer()
         var place = committer.record.checkpoint
         place.position = EventPosition(epoch: 1, commit: 7)
         committer.move(to: place, with: (0..<3).map { change("k\($0)", bytes: 200_000) })
         let first = committer.pending.next(within: committer.limit)
         #expect(first.map(\.checkpoint) == [nil, nil] && committer.record.checkpoint != place)
-        try await narrow.commit(&committer)
-        #expect(try await narrow.record().checkpoint == place)
+        try await limited.commit(&committer)
+        #expect(try await limited.record().checkpoint == place)
     }
 
     @Test func `survive a full store and a lost response, and are applied once`() async throws {
-        let narrow = SizeLimitedStore()
-        narrow.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore()
+        limited.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
+        var committer = try await limited.committer()
         committer.pending.add(each: [change("k", bytes: 1)])
-        try await narrow.commit(&committer)
-        #expect(narrow.commits.withLock { $0 } == [["k"]])
+        try await limited.commit(&committer)
+        #expect(limited.commits.withLock { $0 } == [["k"]])
     }
 
     @Test func `stop once another notifier has taken over`() async throws {
-        let narrow = SizeLimitedStore()
-        var former = try await narrow.committer()
-        var next = try await narrow.committer()
-        try await narrow.commit(&next)
+        let limited = SizeLimitedStore()
+        var former = try await limited.committer()
+        var next = try await limited.committer()
+        try await limited.commit(&next)
         former.pending.add(each: [change("k", bytes: 1)])
-        #expect(try await narrow.commit(&former) == .deposed)
-        #expect(try await narrow.store.ledger("k") == nil)
+        #expect(try await limited.commit(&former) == .deposed)
+        #expect(try await limited.store.ledger("k") == nil)
     }
 
     @Test func `include the rate state of slow channels, however many are fast`() async throws {
-        let narrow = SizeLimitedStore()
-        var committer = try await narrow.committer()
+        let limited = SizeLimitedStore()
+        var committer = try await limited.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
         for number in 0..<500 { committer.record.sendRates["fast\(number)"] = ["starts": starts] }
         // More than fit into what the fast ones would leave over.
@@ -155,8 +157,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         for name in slow { committer.record.sendRates[name] = ["starts": [1]] }
         let whole = committer.record.bytes(nonce: "").count
         try #require(whole > 3 << 19)
-        try await narrow.commit(&committer)
-        let paces = try await narrow.record().sendRates
+        try await limited.commit(&committer)
+        let paces = try await limited.record().sendRates
         #expect(slow.allSatisfy { paces[$0] == ["starts": [1]] })
     }
 }
@@ -172,6 +174,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         }
         var inbox = Inbox()
         let ids = try await inbox.next(in: store).map(\.id)
+        // Four long messages use up the shop's share of 1 MiB.
         #expect(ids.count == 5 && ids.contains(short.id))
     }
 

@@ -40,18 +40,22 @@ final class NotifierFixture {
     var failedChecks: [FailedCheck] = []
     var isStoreAway = false
     var isStoreFull = false
-    /// These do nothing, and keep their sessions.
+    /// The nodes that do nothing, but keep their sessions.
     var stalled: Set<String> = []
     /// While it is not `nil`, the channels' answers are kept here.
     var heldAnswers: [NotifierMachine.Event]?
     private(set) var requests: [Request] = []
+    /// How often each node's notifier has woken up.
     private(set) var wakes: [String: Int] = [:]
-    private(set) var questions: [String: Int] = [:]
+    /// How often each node has read from the store.
+    private(set) var storeReads: [String: Int] = [:]
     var ledger: [String: [UInt8]] = [:]
     private(set) var machines: [String: NotifierMachine] = [:]
     private var batches: [RoundInput.Batch] = []
     private var elapsed = Duration.zero
 
+    /// Sets up nodes from `n1` on, `channels` with their types, and a policy for the channel
+    /// `hook`.
     init(nodes: Int = 1, channels: [String: String] = ["hook": "webhook"], policy: Value?) {
         members = (1...nodes).map { Self.member("n\($0)") }
         for (name, type) in channels {
@@ -91,6 +95,7 @@ final class NotifierFixture {
     var now: Instant { Self.beginning.advanced(by: elapsed) }
     var second: Int { Int(elapsed.milliseconds / 1_000) }
     var notifier: String { NotifierRecord(ledger[MessageKeys.notifier]).node }
+    /// The requests that their provider has accepted.
     var arrived: [Request] { requests.filter { $0.outcome == .sent } }
 
     var incidents: [Incident] {
@@ -123,6 +128,7 @@ final class NotifierFixture {
         )
     }
 
+    /// Tells the notifiers that a run of the job `name` has ended now.
     func end(_ state: RunState, of name: String = "etl", job: JobSpec = NotifierFixture.job) {
         postFact(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
     }
@@ -139,6 +145,7 @@ final class NotifierFixture {
         for node in machines.keys.sorted() { handle(.signalled, on: node) }
     }
 
+    /// Advances the time, and wakes each notifier that is not stalled whenever it is due.
     func pass(seconds: Int) {
         let end = elapsed + .seconds(seconds)
         while let (node, machine) = machines.filter({ !stalled.contains($0.key) })
@@ -174,7 +181,7 @@ final class NotifierFixture {
                 on: node
             )
         case .load: return read(.recoveredState(recoveredState), on: node)
-        case .readRound(let look): return read(.input(input(for: look)), on: node)
+        case .readRound(let request): return read(.input(input(for: request)), on: node)
         case .send(let delivery, _, let sender):
             let message = delivery.message
             let attempt = answer(message, node)
@@ -198,7 +205,7 @@ final class NotifierFixture {
     }
 
     private func read(_ answer: NotifierMachine.Event, on node: String) -> NotifierMachine.Event {
-        questions[node, default: 0] += 1
+        storeReads[node, default: 0] += 1
         return isStoreAway ? .readFailed("away") : answer
     }
 
@@ -237,13 +244,13 @@ final class NotifierFixture {
         return recoveredState
     }
 
-    private func input(for look: RoundRequest) -> RoundInput {
+    private func input(for request: RoundRequest) -> RoundInput {
         var input = RoundInput(rules: rules)
         input.silences = silences
         input.hasLostEvents = exchange(&hasLostEvents, with: false)
         input.inbox = exchange(&post, with: InboxContents())
-        input.batches = Array(batches.dropFirst(Int(look.checkpoint.position?.commit ?? 0)))
-        guard let incidents = look.scanned else { return input }
+        input.batches = Array(batches.dropFirst(Int(request.checkpoint.position?.commit ?? 0)))
+        guard let incidents = request.scanned else { return input }
         input.failedChecks = failedChecks
         input.scanError = scanError
         input.snapshot = scanError == nil ? snapshot(now) : nil

@@ -16,7 +16,7 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 6, policy: ["when": "failed"])
         fixture.pass(seconds: 600)
         #expect(fixture.wakes.count == 6 && fixture.wakes.values.allSatisfy { $0 < 310 })
-        #expect(fixture.questions.values.sorted().prefix(3) == [1, 1, 1])
+        #expect(fixture.storeReads.values.sorted().prefix(3) == [1, 1, 1])
     }
 
     @Test func `maintains the problem list without any channel or policy`() {
@@ -44,17 +44,17 @@ import Vocabulary
     @Test func `is handed over again at once by a node that had to take it back`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.pass(seconds: 3)
-        let closed = fixture.notifier
-        let other = try #require(fixture.members.firstIndex { $0.name.text != closed })
+        let unable = fixture.notifier
+        let other = try #require(fixture.members.firstIndex { $0.name.text != unable })
         fixture.answer = { _, node in
-            node == closed ? .hostFailure(.later, "no route") : Attempt(.sent, "")
+            node == unable ? .hostFailure(.later, "no route") : Attempt(.sent, "")
         }
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 10)
         fixture.stalled = [fixture.notifier]
         fixture.members[other].version.state = .failed
         fixture.pass(seconds: 20)
-        #expect(fixture.notifier == closed)
+        #expect(fixture.notifier == unable)
         fixture.end(.failed, of: "b")
         fixture.pass(seconds: 10)
         fixture.stalled = []
@@ -109,7 +109,7 @@ import Vocabulary
     @Test func `does not wait for a node without a session`() {
         let fixture = NotifierFixture(nodes: 5, policy: ["when": "failed"])
         fixture.pass(seconds: 20)
-        let standbys = fixture.questions.filter { $1 > 1 }.map(\.key)
+        let standbys = fixture.storeReads.filter { $1 > 1 }.map(\.key)
         fixture.stalled = Set(standbys)
         for place in fixture.members.indices
         where standbys.contains(fixture.members[place].name.text) {
@@ -124,6 +124,7 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"])
         var election = LeaderElection(NodeName("n1"))
         election.rank(fixture.members)
+        // Of the two nodes, `first` is the one that reports outages, and `1 - first` the other.
         let first = election.reportsOutages(isReadable: false) ? 0 : 1
         fixture.members[1 - first].release = "0.2.0"
         fixture.stalled = [fixture.members[first].name.text]
@@ -151,6 +152,7 @@ import Vocabulary
         if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
             members[other].release = "0.2.0"
         }
+        // The reporting node loses its session first.
         let places = members.indices.sorted { one, _ in [members[one].name] == first }
         for place in places where members[place].release != "0.2.0" {
             members[place].flags = .sessionLost
@@ -239,12 +241,12 @@ import Vocabulary
 
     @Test func `reports a store that was down twice as recovered after five minutes`() {
         let fixture = NotifierFixture(policy: ["when": "store-trouble"])
-        for calm in [1_200, 310] {
+        for secondsUp in [1_200, 310] {
             fixture.pass(seconds: 3)
             fixture.isStoreAway = true
             fixture.pass(seconds: 30)
             fixture.isStoreAway = false
-            fixture.pass(seconds: calm)
+            fixture.pass(seconds: secondsUp)
         }
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["STOR", "RECO", "UNST", "RECO"])
     }
@@ -268,18 +270,20 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `keeps alerts firing without the store, unless another may have taken over`(isAlone: Bool)
-    {
+    func `keeps alerts firing without the store, unless another may have taken over`(
+        areAllSessionsLost: Bool
+    ) {
         let channels = ["hook": "alertmanager"]
         let fixture = NotifierFixture(nodes: 2, channels: channels, policy: ["when": "failed"])
         fixture.end(.failed)
         fixture.pass(seconds: 3)
         fixture.isStoreAway = true
         for place in fixture.members.indices {
-            fixture.members[place].flags[.sessionLost] = isAlone
+            fixture.members[place].flags[.sessionLost] = areAllSessionsLost
         }
         fixture.pass(seconds: 600)
-        #expect(fixture.arrived.count == (isAlone ? 11 : 1))
+        // The alert is sent once, and then again in each of the ten minutes.
+        #expect(fixture.arrived.count == (areAllSessionsLost ? 11 : 1))
     }
 
     @Test func `reports a node without a session once, but not just after a store outage`() {

@@ -15,7 +15,7 @@ import Vocabulary
     private let fixture = NotifierFixture(nodes: 2, policy: ["when": ["not-started", "node-down"]])
 
     /// The kind of each alert, and `nil` for the end of one.
-    private var told: [Incident.Kind?] {
+    private var sentKinds: [Incident.Kind?] {
         fixture.arrived.compactMap(\.message.alert).map { $0.isRecovery ? nil : $0.kind }
     }
 
@@ -35,22 +35,22 @@ import Vocabulary
     @Test func `is sent once, outlasts its notifier, and recovers when it is done`() {
         addObligation { _ in .kill(RunID("R")) }
         fixture.pass(seconds: 40)
-        #expect(told == [])
+        #expect(sentKinds == [])
         fixture.pass(seconds: 15)
-        #expect(told == [.overdue] && fixture.incidents.map(\.reason.code) == ["overdue-kill"])
+        #expect(sentKinds == [.overdue] && fixture.incidents.map(\.reason.code) == ["overdue-kill"])
         fixture.stalled = [fixture.notifier]
         fixture.pass(seconds: 300)
-        #expect(told == [.overdue] && !fixture.stalled.contains(fixture.notifier))
+        #expect(sentKinds == [.overdue] && !fixture.stalled.contains(fixture.notifier))
         fixture.snapshot = { [former = fixture.snapshot] now in
             var snapshot = former(now)
             snapshot.obligations[0].isExcused = true
             return snapshot
         }
         fixture.pass(seconds: 30)
-        #expect(told == [.overdue])
+        #expect(sentKinds == [.overdue])
         addObligation { _ in nil }
         fixture.pass(seconds: 5)
-        #expect(told == [.overdue, nil])
+        #expect(sentKinds == [.overdue, nil])
     }
 
     @Test func `does not recover by a rename`() {
@@ -77,7 +77,7 @@ import Vocabulary
             fixture.isStoreAway = isAway
             fixture.pass(seconds: seconds)
         }
-        #expect(told == [])
+        #expect(sentKinds == [])
     }
 
     @Test func `of an open run is a pending takeover, kill or timeout`() {
@@ -85,7 +85,7 @@ import Vocabulary
         let table:
             [(
                 timeout: Int?, killGrace: Int?, editedAt: Int, isOrphaned: Bool,
-                owes: Obligation.Work?
+                expected: Obligation.Work?
             )] = [
                 (nil, nil, 0, false, nil), (nil, nil, 0, true, .takeover(id)),
                 (60, nil, 0, false, .timeout(id)), (600, nil, 0, false, nil),
@@ -105,7 +105,7 @@ import Vocabulary
                 isOrphaned: row.isOrphaned,
                 by: fixture.now.advanced(by: .seconds(600))
             )
-            #expect(found?.work == row.owes, "\(row)")
+            #expect(found?.work == row.expected, "\(row)")
         }
     }
 
@@ -138,7 +138,7 @@ import Vocabulary
             acknowledgement.until = .endOfTime
             fixture.silences = [acknowledgement]
         }
-        #expect(told == [.checkFailed, .checkFailed, nil])
+        #expect(sentKinds == [.checkFailed, .checkFailed, nil])
     }
 
     @Test func `every broken setting of a member is listed`() {

@@ -158,22 +158,24 @@ import Vocabulary
 
     @Test func `stays in force while its file is being saved, and ends if that stays empty`() throws
     {
-        let memory = HostRuleCache()
-        let walled = try rule("tenant shop user clerk")
-        func steady(_ found: HostRule, at seconds: Int) -> HostRule {
-            memory.effectiveRule(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
+        let cache = HostRuleCache()
+        let withTenant = try rule("tenant shop user clerk")
+        func ruleInForce(_ found: HostRule, at seconds: Int) -> HostRule {
+            cache.effectiveRule(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
         }
-        #expect(steady(walled, at: 0) == walled)
-        #expect(steady(HostRule(), at: 100) == walled)
-        #expect(steady(walled, at: 101) == walled)
-        #expect(steady(try rule(""), at: 200) == walled)
-        #expect(steady(try rule(""), at: 204) == walled)
-        #expect(steady(try rule(""), at: 205).tenants.isEmpty)
-        #expect(steady(walled, at: 300) == walled)
-        #expect(steady(try rule("user backup"), at: 300).tenants.isEmpty)
-        #expect(steady(HostRule(), at: 300) == HostRule())
+        #expect(ruleInForce(withTenant, at: 0) == withTenant)
+        #expect(ruleInForce(HostRule(), at: 100) == withTenant)
+        #expect(ruleInForce(withTenant, at: 101) == withTenant)
+        // A file that stays empty counts after five seconds.
+        #expect(ruleInForce(try rule(""), at: 200) == withTenant)
+        #expect(ruleInForce(try rule(""), at: 204) == withTenant)
+        #expect(ruleInForce(try rule(""), at: 205).tenants.isEmpty)
+        #expect(ruleInForce(withTenant, at: 300) == withTenant)
+        #expect(ruleInForce(try rule("user backup"), at: 300).tenants.isEmpty)
+        #expect(ruleInForce(HostRule(), at: 300) == HostRule())
     }
 
+    /// Each case has a rule, the tenants that have jobs, and the expected gaps in their isolation.
     @Test(
         arguments: [
             ("", "shop", []), ("serve shop", "bank shop", []),
