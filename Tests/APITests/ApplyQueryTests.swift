@@ -2,6 +2,7 @@ import API
 import Manifests
 import Testing
 
+/// `prunes` is --prune, `named` is --prune-kind, and `kinds` is what the apply prunes in the end.
 @Test(
     arguments: [
         (nil, true, [], [.job]), (nil, true, [.pool], [.job, .pool]), ("shop", false, [], []),
@@ -9,8 +10,12 @@ import Testing
         ("shop", false, [.pool], [.pool]),
     ] as [(String?, Bool, [ManifestKind], Set<ManifestKind>)]
 )
-func `an apply prunes`(set: String?, prunes: Bool, named: [ManifestKind], kinds: Set<ManifestKind>)
-{
+func `an apply prunes the kinds that its set and options imply`(
+    set: String?,
+    prunes: Bool,
+    named: [ManifestKind],
+    kinds: Set<ManifestKind>
+) {
     var query = ApplyQuery()
     query.marking = SetAssignment(set)
     query.prunes = prunes

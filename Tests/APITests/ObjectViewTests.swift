@@ -54,6 +54,7 @@ import Vocabulary
     }
 
     @Test func `without a run differs from one without a state`() {
+        // `run` is doubly optional: `.some(nil)` is an explicit null, and `.none` an absent field.
         #expect(GraphView.Step(lenient: ["run": .null]).run == .some(nil))
         #expect(GraphView.Step(lenient: [:]).run == .none)
     }

@@ -8,6 +8,7 @@ import Workers
 @Suite struct `The description of the worker protocol` {
     private let start = MonotonicInstant(sinceBoot: .zero)
 
+    /// The documented example of a poll, as a node reads it; the tests expect its values.
     private func poll() throws -> WorkPoll {
         try WorkPoll(try #require(PollRequest.example), tenant: "acme")
     }

@@ -5,10 +5,10 @@ import Testing
 /// Real clusters that are backed up, destroyed, and restored into others.
 @Suite(.cleansUp, .serialized) final class `A cluster that is restored from a backup` {
     /// For how many starts, one a second, the old cluster goes on after its backup.
-    private static let pause =
+    private static let startsAfterBackup =
         ProcessInfo.processInfo.environment["ROTA_BACKUP_PAUSE_SECONDS"].flatMap { Int($0) } ?? 3
     /// Each kind of store is backed up once, and restored into once.
-    private static let ways: [[ClusterStore]] = [
+    private static let storePairs: [[ClusterStore]] = [
         [.sqlite, .postgres], [.postgres, .etcd], [.etcd, .sqlite],
     ]
 
@@ -56,12 +56,12 @@ import Testing
         #expect(late.status == 413 && late.text.contains("job big of tenant"), "\(late.text)")
     }
 
-    @Test(.tags(.integration), arguments: ways)
-    func `has all the old data, and runs nothing twice`(_ way: [ClusterStore]) async throws {
-        let (kept, token) = try await backUpAndDestroy(way[0])
+    @Test(.tags(.integration), arguments: storePairs)
+    func `has all the old data, and runs nothing twice`(_ stores: [ClusterStore]) async throws {
+        let (kept, token) = try await backUpAndDestroy(stores[0])
         let before = ticks
         // It has no n2, which ran most of the runs.
-        let new = try await TestCluster(nodes: 1, masters: 2, store: way[1], old: [])
+        let new = try await TestCluster(nodes: 1, masters: 2, store: stores[1], old: [])
         let restored = try await new.document(of: "cluster restore \(file)")
         #expect(restored["jobs"] as? Int == 4 && restored["tokens"] as? Int == 1)
         for (question, answer) in try await answers(of: new) {
@@ -125,8 +125,10 @@ import Testing
         let kept = try await answers(of: old)
         #expect(kept.values.contains { $0.contains(#""rows""#) })
         #expect(try await old.document(of: "cluster backup \(file)")["logs_missing"] as? Int == 0)
-        let count = ticks.count + Self.pause
-        await eventually("it goes on", within: .seconds(Self.pause + 20)) { ticks.count >= count }
+        let count = ticks.count + Self.startsAfterBackup
+        await eventually("it goes on", within: .seconds(Self.startsAfterBackup + 20)) {
+            ticks.count >= count
+        }
         let token = old.read("token")
         await old.end()
         return (kept, token)
@@ -188,6 +190,7 @@ import Testing
             }
         }
         #expect(answers.values.contains { $0.contains("lisbon") && $0.contains("\"fence\"") })
+        // The export, two lists, and three commands for each of three runs.
         #expect(answers.count == 12 && !answers.values.contains(""))
         return answers
     }

@@ -75,6 +75,7 @@ struct `A node that speaks other protocols` {
                 ] == 0
             )
             #expect(try await json(cluster, "POST \(base)/createTask", "{")["code"] == 1000)
+            // In xcron's codes, 1001 is an invalid time, 1002 a past one, and 1004 any other error.
             for (format, code) in [("123", 1001), ("61 * * * *", 1001), ("1581823751", 1002)] {
                 #expect(try await create(format).count("code") == code)
             }

@@ -18,9 +18,11 @@ import Testing
             - {name: over, spec: {shell: "true", schedule: "@every 1s", last_day: 2020-01-01}}
             """
         try await cluster.output(of: "apply -f -", input: manifests)
+        /// The lines that the runs have written, each as step, node and time in seconds.
         func steps() -> [[Substring]] {
             cluster.read("steps").split(separator: "\n").map { $0.split(separator: " ") }
         }
+        /// Waits until `step` is written again, and returns the node of the last line.
         func next(_ step: Substring) async throws -> String {
             let count = steps().count
             await eventually("the next \(step)") {

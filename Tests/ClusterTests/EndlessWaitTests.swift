@@ -13,7 +13,9 @@ import Testing
         )
     }
 
-    /// Until its term is over nobody relieves it, and by then the other node knows of no channel.
+    /// Kills the node that sends the messages.
+    ///
+    /// The other node takes over only after the session's term, when the channel is gone.
     private func crashNotifier(of cluster: TestCluster) async throws {
         var found: String?
         try await requireEventually {

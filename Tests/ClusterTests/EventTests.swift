@@ -12,7 +12,7 @@ import Testing
         let cluster = try await TestCluster(nodes: 1, masters: 2)
         let listener = Listener(token: cluster.read("token"))
         let first = listener.follow(try #require(cluster.members["m1"]?.http))
-        await eventually("it is connected") { listener.place != nil }
+        await eventually("it is connected") { listener.lastEventID != nil }
         let added = try await cluster.rota(
             "job",
             "add",
@@ -40,12 +40,12 @@ import Testing
             let runs = Set(list.lines.compactMap { $0.split(separator: "/").last })
             return runs.count > before && runs == Set(listener.ended.map { $0[...] })
         }
-        let told = listener.told
-        #expect(Set(told).count == told.count, "told twice")
+        let events = listener.events
+        #expect(Set(events).count == events.count, "told twice")
         for run in listener.ended {
-            let claim = told.firstIndex(of: "\(run) running")
-            let end = told.firstIndex(of: "\(run) succeeded")
-            #expect(claim.flatMap { claim in end.map { claim < $0 } } == true, "\(run)")
+            let claim = events.firstIndex(of: "\(run) running")
+            let end = events.firstIndex(of: "\(run) succeeded")
+            #expect(try #require(claim, "\(run)") < #require(end, "\(run)"), "\(run)")
         }
     }
 }
@@ -54,8 +54,8 @@ import Testing
 private final class Listener: Sendable {
     private struct State {
         var rest = ""
-        var place: String?
-        var told: [String] = []
+        var lastEventID: String?
+        var events: [String] = []
     }
 
     private let token: String
@@ -66,11 +66,11 @@ private final class Listener: Sendable {
         self.token = token.trimmingCharacters(in: .whitespacesAndNewlines)
     }
 
-    var place: String? { state.withLock(\.place) }
+    var lastEventID: String? { state.withLock(\.lastEventID) }
     /// `<run> <state>`, in the order in which they came.
-    var told: [String] { state.withLock(\.told) }
+    var events: [String] { state.withLock(\.events) }
     var ended: [String] {
-        told.filter { !$0.hasSuffix("running") }.map { String($0.prefix { $0 != " " }) }
+        events.filter { !$0.hasSuffix("running") }.map { String($0.prefix { $0 != " " }) }
     }
 
     func follow(_ url: String) -> Task<Void, Never> {
@@ -78,7 +78,7 @@ private final class Listener: Sendable {
             (name: "Authorization", value: "Bearer \(token)"),
             (name: "Accept", value: "text/event-stream"),
         ]
-        if let place { headers.append((name: "Last-Event-ID", value: place)) }
+        if let lastEventID { headers.append((name: "Last-Event-ID", value: lastEventID)) }
         let call = HTTPCall(
             url: "\(url)/v1/events?topics=runs",
             headers: headers,
@@ -97,14 +97,14 @@ private final class Listener: Sendable {
             var lines = (state.rest + text).components(separatedBy: "\n")
             state.rest = lines.removeLast()
             for line in lines {
-                if line.hasPrefix("id: ") { state.place = String(line.dropFirst(4)) }
+                if line.hasPrefix("id: ") { state.lastEventID = String(line.dropFirst(4)) }
                 guard line.hasPrefix("data: "),
                     let event = try? JSONSerialization.jsonObject(
                         with: Data(line.dropFirst(6).utf8)
                     ) as? [String: Any],
                     let run = event["object"] as? [String: Any], event["kind"] as? String == "run"
                 else { continue }
-                state.told.append("\(run["id"] ?? "") \(run["state"] ?? "")")
+                state.events.append("\(run["id"] ?? "") \(run["state"] ?? "")")
             }
         }
     }

@@ -109,9 +109,8 @@ import Testing
             let verdict = why["verdict"] as? String ?? "none"
             let states = (why["runs"] as? [[String: Any]] ?? []).map { $0["state"] as? String }
             // A task that left no trace cannot have succeeded, and a verdict needs a record.
-            let isExplained =
-                ["skipped", "missed"].contains(verdict)
-                || ["lost", "ran", "late"].contains(verdict) && !states.isEmpty
+            let hasRecordedRun = ["lost", "ran", "late"].contains(verdict) && !states.isEmpty
+            let isExplained = ["skipped", "missed"].contains(verdict) || hasRecordedRun
             #expect(isExplained && !states.contains("succeeded"), "\(instant): \(why)")
         }
     }

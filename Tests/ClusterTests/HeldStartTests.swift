@@ -46,6 +46,7 @@ import Testing
             _ = try await cluster.run("rota", line.split(separator: " ").map(String.init))
         }
         let runs = try await cluster.output(of: "run list --job pay -o json")
+        // `sync` fails for 2021, so `pay` must run for the other two years only.
         #expect((2020...2022).filter { runs.contains("\($0)-01-01") } == [2020, 2022])
     }
 

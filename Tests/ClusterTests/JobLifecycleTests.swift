@@ -147,6 +147,7 @@ import Testing
         await eventually("it runs") { !cluster.read("starts").isEmpty }
         await cluster.crash("m1")
         let before = cluster.read("starts").count
+        // Each run writes two characters, so this waits for four more runs.
         await eventually("it goes on without masters") { cluster.read("starts").count > before + 6 }
         #expect(try await cluster.rota("job", "list").code == 8)
     }

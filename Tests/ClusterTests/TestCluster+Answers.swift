@@ -18,13 +18,13 @@ extension TestCluster {
         return result.out
     }
 
-    /// The same with `-o json`, read.
+    /// The parsed output of `line` with `-o json`.
     func document(of line: String) async throws -> [String: Any] {
         let text = try await output(of: line + " -o json")
         return try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
     }
 
-    /// Of the runs of `job`, newest first.
+    /// The states of the runs of `job`, newest first.
     func states(of job: String) async throws -> [String] {
         try await items(of: "run list --job \(job)").compactMap { $0["state"] as? String }
     }

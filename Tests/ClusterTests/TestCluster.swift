@@ -88,7 +88,7 @@ final class TestCluster: Sendable {
         (try? String(contentsOf: folder.appending(path: name), encoding: .utf8)) ?? ""
     }
 
-    /// What a member has logged, for who expects that something is not in it: never empty.
+    /// A member's log, which must not be empty, so that a check for missing text means something.
     func log(of name: String) throws -> String {
         let text = read("\(name).log")
         try #require(!text.isEmpty, "\(name) has logged nothing")

@@ -49,19 +49,19 @@ import Testing
         in cluster: TestCluster
     ) async throws -> Why {
         var found: Why?
-        var told: [String] = []
+        var answers: [String] = []
         let isFound = try await eventually("\(job) is \(verdict)") {
             var second = start
-            told = []
+            answers = []
             while found == nil, second < Date().addingTimeInterval(-1) {
                 let why = try await why(job, at: Self.text(second), in: cluster)
-                told.append(why.verdict)
+                answers.append(why.verdict)
                 if why.verdict == verdict { found = why }
                 second += 1
             }
             return found != nil
         }
-        #expect(isFound, "\(told)")
+        #expect(isFound, "\(answers)")
         return try #require(found)
     }
 
@@ -75,6 +75,7 @@ import Testing
         for other in others { cluster.signal(other, SIGSTOP) }
         defer { for other in others { cluster.signal(other, SIGCONT) } }
         await cluster.crash(node)
+        // The returned time is after the crash, and the job is overdue for some second since.
         let after = Date().addingTimeInterval(1)
         _ = try await instant(of: job, from: after, called: "pending", in: cluster)
         return after
@@ -230,10 +231,10 @@ import Testing
         // Those right before the end are on time still, or late by a little.
         let instants = Self.instants(from: asleep, to: awake.addingTimeInterval(-6), each: period)
         for (job, _) in policies {
-            let told = try await verdicts(of: job, instants, in: cluster)
-            let counts = Dictionary(told.map { ($0.verdict, 1) }, uniquingKeysWith: +)
+            let answers = try await verdicts(of: job, instants, in: cluster)
+            let counts = Dictionary(answers.map { ($0.verdict, 1) }, uniquingKeysWith: +)
             print("slept through: \(job) \(counts) of \(instants.count)")
-            #expect(told.allSatisfy { !$0.text.isEmpty })
+            #expect(answers.allSatisfy { !$0.text.isEmpty })
             switch job {
             case "all": #expect(counts == ["late": instants.count])
             case "five":
@@ -242,7 +243,7 @@ import Testing
                 #expect(counts["missed"] == instants.count - (counts["late"] ?? 0))
             default: #expect(counts == ["missed": instants.count])
             }
-            let settings = Set(told.compactMap(\.setting))
+            let settings = Set(answers.compactMap(\.setting))
             let setting: Set<String> =
                 switch job {
                 case "latest": ["misfire=latest"]
@@ -268,7 +269,7 @@ import Testing
         _ instants: [String],
         in cluster: TestCluster
     ) async throws -> [Why] {
-        var told: [Why] = []
+        var answers: [Why] = []
         for instant in instants {
             var last: Why?
             let isGiven = try await eventually("\(job) \(instant)") {
@@ -276,9 +277,9 @@ import Testing
                 last = why
                 return why.verdict != "pending" && why.verdict != "waiting"
             }
-            told.append(try #require(last))
+            answers.append(try #require(last))
             try #require(isGiven)
         }
-        return told
+        return answers
     }
 }

@@ -144,7 +144,7 @@ let garden = CommandTable(
             text += "$ garden \(line.joined(separator: " "))\n"
             let error = #expect(throws: UsageError.self) { try garden.parse(line) }
             text += "\(error.map { "\($0)" } ?? "accepted")\n\n"
-            #expect(error?.description.split(separator: "\n").count ?? 9 <= 3)
+            #expect(try #require(error).description.split(separator: "\n").count <= 3)
         }
         try expectGolden(text, named: "usage-errors.txt")
     }

@@ -5,13 +5,14 @@ import Testing
 import Vocabulary
 
 @Suite struct `An untrusted crontab` {
+    /// With this much in each job, the limit of 64 KiB is exceeded at line 16.
     private let long = String(repeating: "x", count: 4_000)
 
     private func lines(_ count: Int) -> String {
         (0..<count).map { "0 1 * * * /opt/p\($0)\n" }.joined()
     }
 
-    /// How many jobs it comes to within 100 lines and 64 KiB, or why none.
+    /// The number of jobs that `text` gives within 100 lines and 64 KiB, or why it is refused.
     private func outcome(_ text: String, prefix: String = "", memberBytes: Int = 0) -> String {
         var options = CrontabOptions()
         options.prefix = prefix

@@ -247,6 +247,7 @@ import Vocabulary
             guard case .entry(let entry) = line.content else { return sum }
             return sum + entry.settings.environment.count
         }
+        // Job N keeps its N variables up to N = 253, and the later ones keep none.
         #expect(kept == 253 * 254 / 2)
         let last = try plan(text).lines.last?.outcome
         let reason = "there are 5000 variables above it, but a job can have at most 253"

@@ -22,6 +22,7 @@ import Vocabulary
         ("x", "[*a]", "deep"),
     ])
     func `is limited in size after alias expansion`(first: String, step: String, words: String) {
+        // Each of the 70 lines redefines the anchor as twice the last one, or as one level deeper.
         let text = "- &a \(first)\n" + String(repeating: "- &a \(step)\n", count: 70)
         let error = #expect(throws: DocumentError.self) { try read(text) }
         #expect(error?.description.contains(words) == true)

@@ -108,6 +108,7 @@ import Vocabulary
         text: String,
         levels: Int
     ) throws {
+        /// One copy of `value` for each of its mappings, with the unknown field `odd` added there.
         func variants(of value: Value) -> [(path: String, value: Value)] {
             if let first = value.array?.first {
                 return variants(of: first).map { ("0." + $0, [$1]) }

@@ -32,6 +32,7 @@ import Vocabulary
             spec.calendar.weekdays = UInt8(step)
             body = body.edited(with: spec, at: at(step * 10))
         }
+        // Only the last four definitions are kept, each with the time of the edit that ended it.
         #expect(body.eras.map(\.until) == (3...6).map { at($0 * 10) })
         #expect(body.eras.map(\.calendar.weekdays) == [2, 3, 4, 5])
         let bytes = CalendarDocument.encodeBody(body)

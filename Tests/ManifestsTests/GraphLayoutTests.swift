@@ -24,6 +24,8 @@ import Vocabulary
         let places = graph.layout()
         var taken: Set<[Int]> = []
         for name in graph.order {
+            // A job belongs in the column after its predecessors, in the first free row from
+            // theirs.
             let before = graph.members[name]?.job.links.after.keys.compactMap { places[$0] } ?? []
             let column = before.map { $0.column + 1 }.max() ?? 0
             var row = before.map(\.row).min() ?? 0

@@ -56,6 +56,7 @@ import Vocabulary
         let edited = try schedule(of: daily.edited(with: spec("@every 10m", jitter: 0), at: edit))
         let fires = edited.fires(in: edit..<edit.advanced(by: .seconds(86_400)))
         #expect(fires.filter { $0.unixMilliseconds % 600_000 != 0 } == [waiting])
+        // The 144 ten-minute times of a day, and the one that was waiting.
         #expect(fires.count == 145)
     }
 
@@ -65,6 +66,7 @@ import Vocabulary
         for minute in 1...100 {
             let now = start.advanced(by: .seconds(60 * minute))
             job = job.pause == nil ? job.paused(reason: "", at: now) : job.resumed(at: now)
+            // The change matters until just after the new jitter of one hour has passed.
             #expect(job.jitterChanges.count == (minute <= 61 ? 1 : 0), "minute \(minute)")
         }
     }

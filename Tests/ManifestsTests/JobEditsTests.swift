@@ -13,6 +13,7 @@ import Vocabulary
         return spec
     }
 
+    /// A past period of the job's schedule history, which ended at `minutes`.
     func era(_ schedule: String?, isPaused: Bool = false, until minutes: Int64) -> Era {
         Era(schedule: schedule, timeZone: "UTC", isPaused: isPaused, until: at(minutes))
     }

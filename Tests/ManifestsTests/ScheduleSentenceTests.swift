@@ -50,7 +50,8 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         #expect(wishes.count >= 100 && read >= wishes.count / 2)
     }
 
-    /// Each with a test of the day's distance from `start`, which is 4 January 2027.
+    /// Phrases for days, each with a test of whether it covers the day that is a given number of
+    /// days after `start`, which is Monday, 4 January 2027.
     private static let days: [(words: String, has: @Sendable (Int) -> Bool)] = [
         ("daily", { _ in true }), ("weekdays", { $0 % 7 < 5 }), ("on weekends", { $0 % 7 >= 5 }),
         ("monday", { $0 % 7 == 0 }), ("on tue and thu", { [1, 3].contains($0 % 7) }),
@@ -59,6 +60,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         ("the last day of the month", { $0 == 27 }), ("on the third friday", { $0 == 11 }),
         ("daily except sunday", { $0 % 7 != 6 }), ("daily in june", { _ in false }),
     ]
+    /// Phrases for times of day, each with its minutes after midnight.
     private static let times: [(words: String, minutes: [Int])] = [
         ("at 9", [540]), ("at 17:30", [1_050]), ("at noon", [720]), ("at 12am", [0]),
         ("11pm", [1_380]),
@@ -95,6 +97,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
             let isRight = Set(minutes.filter { $0 < 28 * 1_440 }) == expected
             #expect(isRight, "\(sentence) is read as \(cron)")
         }
+        // Many of the 500 sentences are read, and some are refused.
         #expect((200..<500).contains(read))
     }
 
@@ -168,6 +171,8 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
                 zones: zones
             )
             copy.chooseAnchor(replacing: former)
+            // A new job gets the anchor that the old one had in effect, which is the epoch for
+            // none.
             #expect(copy.rules.bounds.anchor == (former == nil ? anchor ?? .epoch : anchor))
         }
     }

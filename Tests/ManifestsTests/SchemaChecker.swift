@@ -68,6 +68,7 @@ final class SchemaChecker {
         }
     }
 
+    /// Whether `value` satisfies a keyword; a bound holds for any value of another type.
     private func holds(_ keyword: String, _ argument: Value, for value: Value) -> Bool {
         let bound = argument.integer ?? 0
         let length = value.string?.unicodeScalars.count
@@ -81,12 +82,12 @@ final class SchemaChecker {
         case "required":
             return value.object == nil || argument.allStrings.allSatisfy { value[$0] != nil }
         case "pattern": return value.string.map { matches($0, argument.string ?? "") } ?? true
-        case "minimum": return value.integer ?? bound >= bound
-        case "maximum": return value.integer ?? bound <= bound
-        case "minLength": return length ?? .max >= bound
-        case "maxLength": return length ?? 0 <= bound
-        case "maxItems": return value.array?.count ?? 0 <= bound
-        case "maxProperties": return value.object?.count ?? 0 <= bound
+        case "minimum": return value.integer.map { $0 >= bound } ?? true
+        case "maximum": return value.integer.map { $0 <= bound } ?? true
+        case "minLength": return length.map { $0 >= bound } ?? true
+        case "maxLength": return (length ?? 0) <= bound
+        case "maxItems": return (value.array?.count ?? 0) <= bound
+        case "maxProperties": return (value.object?.count ?? 0) <= bound
         default:
             Issue.record("the checker does not know the keyword \(keyword)")
             return false

@@ -21,7 +21,7 @@ import Vocabulary
 
     @Test(arguments: Manifest.Subject.allCases)
     func `accepts every generated spec that the reader accepts`(subject: Manifest.Subject) throws {
-        let open = SchemaChecker(described(subject.spec))
+        let descriptive = SchemaChecker(described(subject.spec))
         let count = subject == .object(.job) ? 4_000 : 600
         var taken = 0
         var refusedByBoth = 0
@@ -31,11 +31,12 @@ import Vocabulary
             let faults = strict.faults(of: manifest)
             if (try? subject.check(sent["spec"] ?? [:])) != nil {
                 taken += 1
-                #expect(faults + open.faults(of: spec) == [], "seed \(seed)")
+                #expect(faults + descriptive.faults(of: spec) == [], "seed \(seed)")
             } else if !faults.isEmpty {
                 refusedByBoth += 1
             }
         }
+        // The generator has to produce enough valid and enough invalid specs to prove anything.
         #expect(taken > count / 10)
         #expect(refusedByBoth > count / 20)
     }

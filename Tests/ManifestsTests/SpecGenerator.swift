@@ -100,12 +100,14 @@ struct SpecGenerator {
                 case .required: !happens(mistakes)
                 case .optional: happens(min(50, 400 / fields.count))
                 case .alternative(let other):
+                    // The chosen one is written, with occasional mistakes, and often also one
+                    // that may be combined with it.
                     (field.name == chosen) != happens(mistakes / 4)
-                        || other != nil && other == chosen && happens(60)
+                        || (other != nil && other == chosen && happens(60))
                 }
             if isWritten { members[field.name] = value(of: field.shape, example: field.example) }
         }
-        // Else hardly any task that names a secret would be right.
+        // Declare the secret that a task uses, or hardly any such task would be valid.
         if let secrets = fields.first(where: { $0.name == "secrets" }), happens(80),
             Value.object(members).allStrings.contains("{{secret.TOKEN}}")
         {
@@ -115,6 +117,7 @@ struct SpecGenerator {
         return .object(members)
     }
 
+    /// Returns `true` with a probability of `percent` in a hundred.
     private mutating func happens(_ percent: Int) -> Bool { any(0...99) < percent }
 
     private mutating func any(_ range: ClosedRange<Int>) -> Int {

@@ -8,8 +8,8 @@ import Testing
 import Vocabulary
 
 @Suite(.tags(.randomized)) struct `Every kind of manifest` {
-    /// The specs that are taken, of `count` that are drawn, as they are stored.
-    private func taken(_ kind: ManifestKind, of count: Int) -> [(seed: Int, spec: Value)] {
+    /// The valid ones among `count` random specs, in the form in which they are stored.
+    private func validSpecs(_ kind: ManifestKind, of count: Int) -> [(seed: Int, spec: Value)] {
         SpecGenerator.values(of: kind.shape, count: count).compactMap { seed, value in
             (try? kind.checked(value, zones: zones, at: "#")).map { (seed, $0) }
         }
@@ -28,13 +28,14 @@ import Vocabulary
                 case .word, .flag: true
                 default: !field.shape.fields.isEmpty
                 }
-            #expect(speaksForItself || field.example ?? field.defaultValue != nil, "\(field.name)")
+            let showsValue = field.example != nil || field.defaultValue != nil
+            #expect(speaksForItself || showsValue, "\(field.name)")
         }
     }
 
     @Test(arguments: ManifestKind.allCases)
     func `is the same after it was exported as YAML and applied again`(kind: ManifestKind) throws {
-        let specs = taken(kind, of: kind == .job ? 2_000 : 600)
+        let specs = validSpecs(kind, of: kind == .job ? 2_000 : 600)
         for (seed, spec) in specs {
             let text = YAML.text(
                 ["kind": .string(kind.rawValue), "spec": spec],
@@ -49,8 +50,7 @@ import Vocabulary
     }
 
     @Test func `writes every field of a job that it reads`() throws {
-        // So much must fit together for a hook's header or for choices that chance hardly draws
-        // them.
+        // Random specs are hardly ever valid with these fields, so they are written out.
         let hook: Value = [
             "verify": "token", "secret": "word", "header": "X-Token", "duplicates": "keep",
             "previous_secret": "old", "only_matching": ["/ref": "v*"], "group": "/user",
@@ -63,7 +63,7 @@ import Vocabulary
             "shell": "true", "timers": ["group_limit": 1], "hook": hook, "parameters": parameters,
         ]
         let rare = try ManifestKind.job.checked(hooked, zones: zones, at: "#")
-        let specs = taken(.job, of: 6_000).map(\.spec) + [rare]
+        let specs = validSpecs(.job, of: 6_000).map(\.spec) + [rare]
         // Tasks share names such as `skip`, so each kind is looked at by itself.
         for task in ManifestKind.job.shape.fields where TaskKind(rawValue: task.name) != nil {
             let written = specs.flatMap { ($0[task.name]?.object ?? [:]).keys }
@@ -90,7 +90,7 @@ import Vocabulary
     }
 
     @Test func `gives schedulers a job outline that matches the full job`() throws {
-        let specs = taken(.job, of: 1_000)
+        let specs = validSpecs(.job, of: 1_000)
         try #require(specs.count > 100)
         for (seed, spec) in specs {
             let job = Job(spec: try JobDocument.decodeSpec(spec, zones: zones))

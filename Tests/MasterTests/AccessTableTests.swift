@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-/// Guards against a route without its check, and one that forgets whose thing it touches.
+/// Guards against a route that lacks its access check, or ignores who owns the object.
 @Suite(.tags(.integration))
 struct `Every route` {
     private func routes(
@@ -99,10 +99,12 @@ struct `Every route` {
                 with: "shop"
             )
             let example = body?["example"] ?? body?["schema"]?["examples"]?.array?.first
-            let isOwn = ["/v1/jobs/", "/v1/runs/", "/v1/sessions", "/v1/whoami"].contains(
+            let belongsToOneApp = ["/v1/jobs/", "/v1/runs/", "/v1/sessions", "/v1/whoami"].contains(
                 where: pattern.hasPrefix
             )
-            guard !isOwn, try await cluster.send(method, path, example, token: "none").status == 401
+            // A route that admits a caller without a token has no access check to test.
+            guard !belongsToOneApp,
+                try await cluster.send(method, path, example, token: "none").status == 401
             else { continue }
             let headers = pattern.contains("{name}") ? ["If-Match": "*"] : [:]
             let status = try await cluster.send(
@@ -146,8 +148,10 @@ struct `Every route` {
         try await cluster.end()
     }
 
-    /// Answers the ids of what has no name.
-    private func hideMessages(_ cluster: MasterCluster) async throws -> [String: String] {
+    /// Creates a channel, template, policy, message, silence and window that must stay hidden.
+    ///
+    /// Returns the ids of those that have no name, by the noun in their path.
+    private func makeHiddenObjects(_ cluster: MasterCluster) async throws -> [String: String] {
         let items: Value = [
             ["kind": "channel", "name": "hidden", "spec": ["type": "sendmail", "to": "ada"]],
             ["kind": "template", "name": "hidden", "spec": ["text": "x"]],
@@ -176,7 +180,7 @@ struct `Every route` {
 
     @Test func `hides another tenant's things, and another app's`() async throws {
         let cluster = try await MasterCluster()
-        let job = try await cluster.make(
+        let job = try await cluster.makeJob(
             "hidden",
             ["shell": "true", "schedule": "@daily", "overlap": "queue"]
         )
@@ -190,18 +194,14 @@ struct `Every route` {
             headers: ["If-None-Match": "*"]
         )
         _ = try await cluster.ask("POST", "/v1/users", ["name": "hidden"])
-        let token = try await cluster.ask("POST", "/v1/tokens", ["name": "hidden"]).document.text(
-            "id"
-        )
+        let hiddenToken = try await cluster.ask("POST", "/v1/tokens", ["name": "hidden"]).document
         let stranger = try await cluster.token(tenant: "other", role: .admin)
-        let app = try await cluster.ask(
-            "POST",
-            "/v1/tokens",
-            ["name": "app", "role": "admin", "app": "hid"]
-        ).document.text("token")
+        let appAdmin: Value = ["name": "app", "role": "admin", "app": "hid"]
+        let appToken = try await cluster.ask("POST", "/v1/tokens", appAdmin).document.text("token")
         let ids = [
-            "runs": "\(run)", "triggers": "\(start)", "tokens": token, "tenants": "default",
-        ].merging(try await hideMessages(cluster)) { $1 }
+            "runs": "\(run)", "triggers": "\(start)", "tokens": hiddenToken.text("id"),
+            "tenants": "default",
+        ].merging(try await makeHiddenObjects(cluster)) { $1 }
         for (method, pattern) in try await routes(cluster)
         where pattern != "/v1/events" && (method == "GET" || pattern.contains("{")) {
             let noun = String(pattern.split(separator: "/").dropFirst().first ?? "")
@@ -209,10 +209,11 @@ struct `Every route` {
                 /\{\w+\}/,
                 with: ids[noun] ?? "hidden"
             )
-            let (query, body) = Self.demands(of: method, pattern)
+            let (query, body) = Self.requiredInput(of: method, pattern)
             let headers = pattern.contains("{name}") ? ["If-Match": "\"1\""] : [:]
             for (token, refusals) in [
-                (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]), (app, [403, 404]),
+                (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]),
+                (appToken, [403, 404]),
             ] {
                 let answer = try await cluster.send(
                     method,
@@ -221,16 +222,19 @@ struct `Every route` {
                     headers: headers,
                     token: token
                 )
-                let readsOwnTenant = token == app && noun == "tenants" && method == "GET"
+                let readsOwnTenant = token == appToken && noun == "tenants" && method == "GET"
+                // A request that names nothing hidden may succeed, but must not reveal anything.
+                let maySucceed = path == pattern || readsOwnTenant
                 #expect(
-                    path == pattern || readsOwnTenant
-                        ? !answer.text.contains("hidden") : refusals.contains(answer.status),
+                    maySucceed ? !answer.text.contains("hidden") : refusals.contains(answer.status),
                     "\(method) \(path): \(answer.text)"
                 )
             }
         }
-        try await cluster.make("hid/own")
-        #expect(try await cluster.ask("POST", "/v1/jobs/hid%2Fown/runs", token: app).status == 201)
+        try await cluster.makeJob("hid/own")
+        #expect(
+            try await cluster.ask("POST", "/v1/jobs/hid%2Fown/runs", token: appToken).status == 201
+        )
         try await cluster.end()
     }
 
@@ -278,7 +282,10 @@ struct `Every route` {
     }
 
     /// What a route needs before it looks for its object.
-    private static func demands(of method: String, _ pattern: String) -> (query: String, Value?) {
+    private static func requiredInput(
+        of method: String,
+        _ pattern: String
+    ) -> (query: String, Value?) {
         let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
         if pattern.hasSuffix(":backfill") { return ("", span) }
         if pattern.hasSuffix(":rename") { return ("", ["name": "another"]) }

@@ -34,6 +34,7 @@ import Vocabulary
                 Pause(reason: "", since: hour($0), until: hour($1))
             }
         }
+        // Together, the overlapping pauses cover the hours 2, 3, 4 and 5.
         #expect(table.items.map(\.scheduledTimes) == [[0, 1, 6, 7].map(hour)])
         #expect(table.items.map { [$0.starts, $0.suppressedStarts] } == [[4, 4]])
     }
@@ -45,6 +46,7 @@ import Vocabulary
         try add("never", "0 0 1 1 *", to: &table)
         #expect(
             table.items.map { [$0.starts, $0.scheduledTimes.count, $0.suppressedStarts] } == [
+                // Every second of 31 days, with 50 times listed; then 31 suppressed days.
                 [2_678_400, 50, 0], [0, 0, 31],
             ]
         )
@@ -63,7 +65,7 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `The agenda` {
     private let hourly: Value = ["shell": "true", "schedule": "0 * * * *"]
 
-    /// The hours of the day after tomorrow.
+    /// Returns a function that gives the start of an hour of the day after tomorrow.
     private func hours(_ cli: TestCLI) -> (Int64) -> Instant {
         let day = cli.cluster.master.context.clock.now.unixSeconds / 86_400 + 2
         return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
@@ -83,7 +85,7 @@ import Vocabulary
                 try await cli.save("job", name, ["shell": "true", "after": after])
             }
             await cli.done("job pause held")
-            try await cli.runs(1, of: "load", ending: .succeeded)
+            try await cli.makeRuns(1, of: "load", ending: .succeeded)
             let agenda = try await cli.get("agenda?from=\(hour(0))&to=\(hour(3))")
             #expect(agenda.column("job") == ["load"] && agenda.column("starts") == [3])
             #expect(agenda.column("followers") == [["sum", "tidy"]] && agenda["complete"] == true)
@@ -122,6 +124,8 @@ import Vocabulary
                 nameLimit: 3
             )
             #expect(cut.items.map(\.jobs) == [["a", "b"], ["a"]] && !cut.isComplete)
+            // Each step: a request to resume `a`, and the jobs that each of the four pauses then
+            // has.
             let steps: [(Value, [Value])] = [
                 (["from": .of(hour(1))], [both, both, both, both]),
                 (["planned": true, "from": .null], [both, both, both, both]),

@@ -32,14 +32,14 @@ extension TestCLI {
         }
     }
 
-    /// Has `a` fail, and stores what a notifier would after so many `minutes`.
+    /// Lets `a` fail, and stores the one alert that a notifier would send after each of `minutes`.
     fileprivate func alerts(
         minutes: [Int] = [0],
         change: (inout Message) -> Void = { $0.state = .sent }
     ) async throws -> [Message] {
         let parts = cluster.master.context
         let caller = Caller(name: "li", tenant: "default", role: .admin)
-        let run = RunID(try await runs(1, of: "a", ending: .failed)[0])
+        let run = RunID(try await makeRuns(1, of: "a", ending: .failed)[0])
         var machine = AlertMachine([
             try await parts.operations.messages.incident(about: run, caller)
         ])
@@ -83,31 +83,31 @@ extension TestCLI {
         try await TestCLI.withAlerts { cli in
             let alert = try await cli.alerts { $0.wasRefused = true }[0]
             let path = "attention?incident=\(alert.thread)"
-            let told: Value = [
+            let sentNotice: Value = [
                 "channel": "ops", "to": "ada", "at": .of(alert.created), "state": "refused",
                 "message": .string(alert.id),
             ]
-            let next: Value = [
+            let plannedNotice: Value = [
                 "channel": "pager", "at": .of(alert.created.advanced(by: .seconds(900))),
                 "state": "planned",
             ]
-            #expect(try await cli.get(path).column("notices") == [[told, next]])
+            #expect(try await cli.get(path).column("notices") == [[sentNotice, plannedNotice]])
             #expect(try await cli.get(path + "&tenant=shop")["items"] == [])
             await cli.done("incident ack \(alert.thread)")
-            // From here on the job is listed by the trouble that nobody has taken on.
-            try await cli.incident(.late, of: "a", since: alert.created)
+            // From here on, the job is listed under the incident that is not acknowledged.
+            try await cli.openIncident(.late, of: "a", since: alert.created)
             #expect(
                 try await !cli.get("attention").column("incident").contains(.string(alert.thread))
             )
-            #expect(try await cli.get(path).column("notices") == [[told]])
-            try await cli.runs(1, of: "a", ending: .succeeded)
+            #expect(try await cli.get(path).column("notices") == [[sentNotice]])
+            try await cli.makeRuns(1, of: "a", ending: .succeeded)
             #expect(try await cli.get(path)["items"] == [])
         }
     }
 
     @Test func `simulates a policy that is not saved`() async throws {
         try await TestCLI.withAlerts { cli in
-            for job in ["a", "b"] { try await cli.runs(1, of: job, ending: .failed) }
+            for job in ["a", "b"] { try await cli.makeRuns(1, of: job, ending: .failed) }
             func simulate(_ body: Value) async throws -> Value {
                 try await cli.cluster.ask("POST", "/v1/policies:simulate", body).document
             }
@@ -126,7 +126,7 @@ extension TestCLI {
 
     @Test func `previews a template that is not saved`() async throws {
         try await TestCLI.withAlerts { cli in
-            let run = Value.string(try await cli.runs(1, of: "a", ending: .failed)[0])
+            let run = Value.string(try await cli.makeRuns(1, of: "a", ending: .failed)[0])
             let spec: Value = ["title": "{{state}} {{job}} {{node}}"]
             func preview(_ body: Value, in tenant: String = "default") async throws -> Value {
                 try await cli.cluster.ask("POST", "/v1/templates:preview?tenant=\(tenant)", body)
@@ -148,6 +148,7 @@ extension TestCLI {
 @Suite(.tags(.integration)) struct `A channel's use` {
     @Test func `has its policies, its jobs and its last message`() async throws {
         try await TestCLI.withAlerts { cli in
+            // The first alert goes to `ops`, which `b` uses, and the escalation goes to `pager`.
             for (alert, jobs) in zip(
                 try await cli.alerts(minutes: [0, 20]),
                 [["b"], []] as [Value]

@@ -11,6 +11,7 @@ import Vocabulary
 /// Guards against "all is well" while it is not.
 @Suite(.tags(.integration), .serialized)
 struct `A problem that a master reports` {
+    /// The problems by the name of their job; one that concerns no job is under "".
     private func items(_ cluster: MasterCluster) async throws -> [String: Value] {
         let summary = try await cluster.ask("GET", "/v1/cluster").document
         let items = summary["attention"]?.array ?? []
@@ -35,15 +36,15 @@ struct `A problem that a master reports` {
     @Test func `is each job whose last run failed, whatever else has run since`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let nightly = try await cluster.make("nightly")
+        let nightly = try await cluster.makeJob("nightly")
         try await runs.finish(try await runs.start(nightly), as: .failed)
-        let busy = try await cluster.make(
+        let busy = try await cluster.makeJob(
             "busy",
             ["shell": "true", "schedule": "0 3 * * *", "overlap": "allow"]
         )
         let open = try await runs.start(busy, 1_005)
         #expect(open.count == 1_005)
-        // The counts are whole, too.
+        // The counts include all of the open runs.
         let summary = try await cluster.ask("GET", "/v1/cluster").document
         #expect(summary["running"] == 1_005)
         let status = try await cluster.ask("GET", "/v1/jobs/busy").document["status"]
@@ -58,16 +59,16 @@ struct `A problem that a master reports` {
 
     @Test func `is a job that no node may run, as soon as it is due`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
         let cellar: Value = ["tags": ["room": "cellar"]]
         let spec: Value = ["shell": "true", "schedule": "@every 1s", "where": cellar]
-        try await cluster.make("lonely", spec)
-        try await cluster.make(
+        try await cluster.makeJob("lonely", spec)
+        try await cluster.makeJob(
             "later",
             ["shell": "true", "schedule": "0 0 29 2 *", "where": cellar]
         )
-        try await cluster.make("by-hand", ["shell": "true", "where": cellar])
+        try await cluster.makeJob("by-hand", ["shell": "true", "where": cellar])
         try await requireEventually { try await items(cluster)["lonely"] != nil }
         try await requireEventually {
             let words = try await items(cluster)["lonely"]?["what"]?.string ?? ""
@@ -87,15 +88,15 @@ struct `A problem that a master reports` {
 
     @Test func `is a run that keeps its job from starting again`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
         try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "alive" }
         let runs = try await TestRuns(cluster)
         let spec: Value = ["shell": "sleep 900", "schedule": "@every 100ms"]
-        let hang = try await cluster.make("hang", spec)
+        let hang = try await cluster.makeJob("hang", spec)
         let grants = try await runs.start(hang)
         #expect(try await items(cluster)["hang"] == nil)
-        // The next one finds it under way, and is left out.
+        // The next 1,000 scheduled times are skipped, because the first run is still open.
         #expect(try await runs.start(hang, 1_000).isEmpty)
         let run = try #require(grants.first?.run)
         try await requireEventually {
@@ -111,7 +112,7 @@ struct `A problem that a master reports` {
 
     @Test func `is a host whose disk is full`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
         await node.gossip.setFlags(.diskFull)
         try await requireEventually {
@@ -126,9 +127,9 @@ struct `A problem that a master reports` {
 
     @Test func `is a host that lacks a job's time zone`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
-        try await cluster.make(
+        try await cluster.makeJob(
             "west",
             ["shell": "true", "schedule": "@every 1s", "time_zone": "America/Los_Angeles"]
         )

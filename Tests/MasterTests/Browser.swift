@@ -22,7 +22,7 @@ final class Browser {
         ]
     }
 
-    /// Adds a user, who takes the invitation.
+    /// Adds `user` to the tenant, and signs in by accepting the invitation.
     convenience init(
         _ cluster: MasterCluster,
         as user: Value,
@@ -97,9 +97,4 @@ final class Browser {
 extension HTTPClientResponse {
     var document: Value { (try? JSON.parse(body)) ?? .null }
     var text: String { String(decoding: body, as: UTF8.self) }
-}
-
-extension Value {
-    /// The member `name` of each item of a list.
-    func each(_ name: String) -> [Value] { (self["items"]?.array ?? []).map { $0[name] ?? .null } }
 }

@@ -43,7 +43,7 @@ import Vocabulary
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))
-            cli.state.withLock { $0.input = [97] }
+            cli.state.withLock { $0.input = Array("a".utf8) }
             await cli.done("secret set db")
             #expect(await troubles(of: old).contains("cannot-read-list"))
             #expect(await !troubles(of: node("a")).contains("cannot-read-list"))
@@ -55,6 +55,7 @@ import Vocabulary
             let old = node("b", release: "0.3.0")
             let key = ObjectKey(tenant: "default", kind: .job, name: "order")
             let job = try #require(try await timers.cluster.store.object(key)).uid
+            // The largest payload of an ordinary timer, and the smallest of a large one.
             for size in [65_536, 65_537] {
                 let plan = TimerPlan(
                     due: .epoch,
@@ -103,6 +104,7 @@ import Vocabulary
         func judge(_ milliseconds: Int, lag: Int64?) -> [String] {
             troubles(FleetChecks.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag))
         }
+        // A clock may be off by 250 ms, and a job list may lag by 10 revisions.
         #expect(judge(250, lag: 10) == [])
         #expect(judge(-251, lag: 11) == ["WARN replica", "WARN clock"])
         #expect(judge(1_001, lag: nil) == ["WARN replica", "FAIL clock"])

@@ -6,7 +6,7 @@ import Vocabulary
 
 /// Guards against a command that hits more, or other things, than were meant.
 @Suite struct `A command that selects objects` {
-    private func waiting(_ options: String = "", _ cli: TestCLI) async -> [String] {
+    private func waitingJobs(_ options: String = "", _ cli: TestCLI) async -> [String] {
         await cli.done("run list --state waiting -o json \(options)").document.items("items")
             .map { $0.text("job") }
     }
@@ -15,7 +15,7 @@ import Vocabulary
     {
         try await TestCLI.with { cli in
             for name in ["web/a", "db"] {
-                try await cli.cluster.make(name, ["shell": "true", "labels": ["x", "team=x"]])
+                try await cli.cluster.makeJob(name, ["shell": "true", "labels": ["x", "team=x"]])
             }
             for choice in [
                 "--filter name:", "--filter name:web/,", "--filter 'name: state:new'",
@@ -45,8 +45,8 @@ import Vocabulary
         try await TestCLI.with { cli in
             var runs: [String: String] = [:]
             for name in ["db", "42", "run/db", "start/db", "job/db"] {
-                try await cli.cluster.make(name, ["shell": "true", "schedule": "@daily"])
-                runs[name] = try await cli.runs(1, of: name, ending: nil)[0]
+                try await cli.cluster.makeJob(name, ["shell": "true", "schedule": "@daily"])
+                runs[name] = try await cli.makeRuns(1, of: name, ending: nil)[0]
             }
             for (word, job) in [
                 ("job/42", "42"), ("run/db", "run/db"), ("start/db", "start/db"),
@@ -60,8 +60,8 @@ import Vocabulary
 
     @Test func `finds a job's newest run with an app's token too`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("bill/j", ["shell": "true", "schedule": "@daily"])
-            let run = try await cli.runs(1, of: "bill/j", ending: .failed)[0]
+            try await cli.cluster.makeJob("bill/j", ["shell": "true", "schedule": "@daily"])
+            let run = try await cli.makeRuns(1, of: "bill/j", ending: .failed)[0]
             let token = await cli.done("token add ci --role editor --app bill").output
             cli.state.withLock { $0.input = Array(token.utf8) }
             #expect(
@@ -92,8 +92,8 @@ import Vocabulary
 
     @Test func `changes all matched jobs, even if one comes after another`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("etl/z")
-            try await cli.cluster.make("etl/a", ["shell": "true", "after": "etl/z"])
+            try await cli.cluster.makeJob("etl/z")
+            try await cli.cluster.makeJob("etl/a", ["shell": "true", "after": "etl/z"])
             await cli.done("job set 'etl/*' after= owner=ada")
             let changed = await cli.done("job list --filter owner:ada -o name")
             #expect(changed.output == "job/etl/a\njob/etl/z\n")
@@ -102,16 +102,16 @@ import Vocabulary
 
     @Test func `reports the jobs that it started before one was refused`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make(
+            try await cli.cluster.makeJob(
                 "a",
                 ["shell": "true", "parameters": ["x": ["default": "1"]]]
             )
-            try await cli.cluster.make("b")
+            try await cli.cluster.makeJob("b")
             let outcome = await cli.rota("job run a b -p x=2 --wait")
             #expect(outcome.code == .failed && outcome.output.contains("job/a will run"))
-            #expect(await waiting("--since 1h", cli) == ["a"])
-            #expect(await waiting("--to 1h", cli) == [])
-            #expect(await waiting("--from tomorrow", cli) == [])
+            #expect(await waitingJobs("--since 1h", cli) == ["a"])
+            #expect(await waitingJobs("--to 1h", cli) == [])
+            #expect(await waitingJobs("--from tomorrow", cli) == [])
         }
     }
 
@@ -119,9 +119,9 @@ import Vocabulary
     func `does not overwrite an object that was added concurrently`(line: String) async throws {
         try await TestCLI.with { cli in
             let other = try await TestCLI(at: cli.cluster)
-            other.state.withLock { $0.input = [97] }
+            other.state.withLock { $0.input = Array("a".utf8) }
             cli.state.withLock { state in
-                state.input = [98]
+                state.input = Array("b".utf8)
                 state.interruption = { await other.done(line + " description=theirs") }
             }
             #expect(await cli.rota(line).code == .conflict)

@@ -22,7 +22,7 @@ import Vocabulary
             let words = request.split(separator: " ").map(String.init)
             var status = 0
             var answer = Value.null
-            // A master that is held up says that it is still reading, or has not heard a member.
+            // A slow master may be loading, or not have heard of a member, so a GET is repeated.
             try await requireEventually {
                 (status, answer) = try await cluster.ask(words[0], words[1])
                 let items = answer.items("attention") + answer.items("items")
@@ -40,7 +40,7 @@ import Vocabulary
 
     @Test func `in the feed are what its description says`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         #expect(try await cluster.ask("POST", "/v1/jobs/a:pause", ["reason": "sums"]).status == 200)
         let events = try await cluster.watch("/v1/events")
         for event in events { #expect(try EventView(checking: event).value == event) }

@@ -19,13 +19,15 @@ import Vocabulary
 struct `Members in a master's report` {
     @Test func `are healthy, or listed with their problems`() async throws {
         let cluster = try await MasterCluster()
-        let (sound, ill) = (try await cluster.open("n1"), try await cluster.open("n2"))
-        for member in [sound, ill] { await member.join() }
+        let (healthy, failing) = (
+            try await cluster.openMember("n1"), try await cluster.openMember("n2")
+        )
+        for member in [healthy, failing] { await member.join() }
         try await requireEventually { try await cluster.snapshot(of: "n2")?["is_current"] == true }
-        // Its disk has failed: it will never have what the list gets from now on.
-        await ill.replica.close()
-        await ill.gossip.setFlags([.draining, .stale])
-        await ill.gossip.setZoneData("1999a")
+        // As if its disk had failed, its copy of the job list gets no further changes.
+        await failing.replica.close()
+        await failing.gossip.setFlags([.draining, .stale])
+        await failing.gossip.setZoneData("1999a")
         for number in 0..<12 {
             let edit = ObjectEdit(
                 key: ObjectKey(tenant: "default", kind: .pool, name: "pool-\(number)"),
@@ -50,12 +52,12 @@ struct `Members in a master's report` {
         #expect(items.compactMap { $0["name"]?.string } == ["m1", "n1", "n2"])
         #expect(items.map { $0["troubles"]?.array?.count } == [0, 0, 3])
         #expect(items.allSatisfy { $0["state"] == "alive" })
-        let told = items[2]["troubles"]?.array?.compactMap(\.string) ?? []
-        #expect(told[0] == "its job list is out of date")
-        #expect(told[1].hasPrefix("its job list is "))
-        #expect(told[1].hasSuffix(" behind this master's"))
+        let troubles = items[2]["troubles"]?.array?.compactMap(\.string) ?? []
+        #expect(troubles[0] == "its job list is out of date")
+        #expect(troubles[1].hasPrefix("its job list is "))
+        #expect(troubles[1].hasSuffix(" behind this master's"))
         let ours = ZoneInfoFiles.version
-        #expect(told[2] == "its time zone data is version 1999a, but this master has \(ours)")
+        #expect(troubles[2] == "its time zone data is version 1999a, but this master has \(ours)")
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
@@ -68,11 +70,11 @@ struct `Members in a master's report` {
         #expect(snapshot.incidents(of: unheard).isEmpty)
         let findings = FleetChecks.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not reported its job list revision yet")))
-        // Who said goodbye is no trouble.
-        await ill.gossip.leave()
+        // A member that has left no longer counts as a problem.
+        await failing.gossip.leave()
         try await requireEventually { try await cluster.snapshot(of: "n2")?["state"] == "left" }
         #expect(try await cluster.ask("GET", "/v1/cluster/members").document["troubles"] == 0)
-        await sound.gossip.leave()
+        await healthy.gossip.leave()
         try await cluster.end()
     }
 
@@ -86,9 +88,9 @@ struct `Members in a master's report` {
 
     @Test func `can be excluded from a new key only after they have left`() async throws {
         let cluster = try await MasterCluster()
-        let thief = try await cluster.open("n1")
-        await thief.keys.sync()
-        await thief.join()
+        let excluded = try await cluster.openMember("n1")
+        await excluded.keys.sync()
+        await excluded.join()
         try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "alive" }
         func recipients() async throws -> [String] {
             guard let record = try await cluster.store.object(EncryptedRing.key) else { return [] }
@@ -110,15 +112,16 @@ struct `Members in a master's report` {
         )
         #expect(try await recipients() == ["m1", "n1"])
 
-        await thief.gossip.leave()
+        await excluded.gossip.leave()
         try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "left" }
         let second = try await add(["n1", "never-heard-of"])
-        // Key 2 waits and n1 was given it: it is not the one to go on with.
+        // Key 2 is still unused, but n1 has received it, so a new key is made.
         #expect(second.status == 201)
         #expect(second.document["id"] == 3)
         #expect(try await recipients() == ["m1"])
         let gone = try await cluster.store.object(MemberDocument.key(of: NodeName("n1")))
         #expect(gone?.isDeleted == true)
+        // Repeating the request makes no further key.
         let third = try await add(["n1"])
         #expect(third.status == 200)
         #expect(third.document["id"] == 3)

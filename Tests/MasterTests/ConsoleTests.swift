@@ -47,22 +47,20 @@ import Vocabulary
     @Test func `the load counts starts per interval, and excludes paused jobs`() async throws {
         let cluster = try await MasterCluster()
         for (name, schedule) in ["a": "*/10 * * * *", "b": "15 0 * * 1-5", "c": "* * * * *"] {
-            try await cluster.make(name, ["shell": "true", "schedule": .string(schedule)])
+            try await cluster.makeJob(name, ["shell": "true", "schedule": .string(schedule)])
         }
         _ = try await cluster.ask("POST", "/v1/jobs/c:pause")
+        // In the four quarters of this Friday's first hour, `a` starts 2, 1, 2 and 1 times, and
+        // `b` starts in the second.
         #expect(
-            try await cluster.ask("GET", "/v1/load?from=2100-01-01T00:00:00Z&n=4").document.each(
+            try await cluster.ask("GET", "/v1/load?from=2100-01-01T00:00:00Z&n=4").document.column(
                 "starts"
             ) == [2, 2, 2, 1]
         )
         for (language, words) in ["en": "at 00:15 on Monday to Friday", "zh": "周一至周五 00:15"] {
-            #expect(
-                try await cluster.ask("GET", "/v1/jobs?language=\(language)").document.each(
-                    "status"
-                )[
-                    1
-                ].text("words") == words
-            )
+            let jobs = try await cluster.ask("GET", "/v1/jobs?language=\(language)").document
+            let statusOfB = jobs.column("status")[1]
+            #expect(statusOfB.text("words") == words)
         }
         try await cluster.end()
     }

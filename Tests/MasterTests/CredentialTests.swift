@@ -47,8 +47,8 @@ struct `Credentials in edits` {
         let answer = try await cluster.send("POST", "/compat/dkron/v1/jobs", foreign)
         #expect(answer.status == 400 && answer.text.contains("{{secret.NAME}}"))
         #expect(try await cluster.names() == [])
-        try await cluster.make("b", request("Authorization", "Token {{secret.KEY}}"))
-        try await cluster.make("c", request("X-Source", "rota"))
+        try await cluster.makeJob("b", request("Authorization", "Token {{secret.KEY}}"))
+        try await cluster.makeJob("c", request("X-Source", "rota"))
         try await cluster.end()
     }
 
@@ -96,6 +96,7 @@ struct `Credentials in edits` {
         func status(_ change: [String: Value]) async throws -> Int {
             try await apply("channel", mail.with(change), in: cluster).status
         }
+        // A change that does not repeat the secret may not turn TLS off or name another host.
         #expect(try await status(["secret": "hunter2"]) == 200)
         #expect(try await status(["starttls": false]) == 422)
         #expect(try await status(["url": "smtp://other.example.org"]) == 422)

@@ -12,6 +12,7 @@ import Vocabulary
         EditClock(peerOffsets: { others.map { .milliseconds($0) } }, wall: { [wall] in wall })
     }
 
+    /// By how many milliseconds the time is corrected, given the offsets of the peers' clocks.
     private func correction(_ others: [Int64]) -> Int64 {
         wall.duration(to: clock(others).now).milliseconds
     }
@@ -23,7 +24,7 @@ import Vocabulary
         #expect(correction([3_599_650, 3_600_350]) == 3_599_650)
         // One of the others is wrong.
         #expect(correction([-8_000, 2, 0]) == 0)
-        // Of two nobody knows which is.
+        // With only two clocks, nobody can tell which one is wrong.
         #expect(correction([-8_000]) == 0)
     }
 

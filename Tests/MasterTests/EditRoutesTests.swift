@@ -5,8 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// Guards against edits of others that are undone or lost, requests that are believed
-/// to say what they do not, and one tenant that decides for all.
+/// Guards against lost edits, misread requests, and one tenant changing what all tenants share.
 @Suite(.tags(.integration), .serialized)
 struct `Edits through a master` {
     private func job(_ command: String) -> Value {
@@ -20,7 +19,7 @@ struct `Edits through a master` {
     @Test func `without a version apply on top of concurrent edits, and undo none`() async throws {
         let cluster = try await MasterCluster()
         let any = ["If-Match": "*"]
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let statuses = try await withThrowingTaskGroup(of: Int.self) { group in
             for number in 1...6 {
                 let body = job("echo \(number)")
@@ -34,8 +33,9 @@ struct `Edits through a master` {
         #expect(statuses == Array(repeating: 200, count: 7))
         let after = try await cluster.ask("GET", "/v1/jobs/a")
         #expect(after.document["status"]?["paused"]?.object != nil, "the pause was undone")
+        // The job was created, edited six times and paused.
         #expect(after.document["version"] == 8)
-        // Whoever names a version is told.
+        // An edit that names an old version is refused.
         let late = try await cluster.ask(
             "PUT",
             "/v1/jobs/a",
@@ -49,7 +49,7 @@ struct `Edits through a master` {
     @Test func `are made once under one key, and another body is refused`() async throws {
         let cluster = try await MasterCluster()
         let headers = ["If-Match": "*", "Idempotency-Key": "k1"]
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let first = try await cluster.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
         #expect(first.status == 200)
         let again = try await cluster.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
@@ -66,7 +66,7 @@ struct `Edits through a master` {
 
     @Test func `refuse to prune if the request contains no job`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let refused = try await cluster.ask("POST", "/v1/apply?prune=1", ["items": []])
         #expect(refused.status == 422)
         #expect(try await cluster.names() == ["a"])
@@ -98,7 +98,7 @@ struct `Edits through a master` {
         pointer: String
     ) async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let refused = try await cluster.ask("POST", path, body)
         #expect(refused.status == 422, "\(refused.document)")
         let pointers = refused.document["errors"]?.array?.compactMap { $0["pointer"]?.string }
@@ -112,7 +112,7 @@ struct `Edits through a master` {
 
     @Test func `of nodes require a token for all tenants`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
         try await requireEventually { try await cluster.snapshot(of: "n1")?["state"] == "alive" }
         let acme = try await cluster.token(tenant: "acme", role: .operator)
@@ -127,7 +127,7 @@ struct `Edits through a master` {
 
     @Test func `of a node suggest a valid command when a precondition fails`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n2")
+        let node = try await cluster.openMember("n2")
         await node.join()
         try await requireEventually { try await cluster.snapshot(of: "n2")?["state"] == "alive" }
         let (path, old) = ("/v1/nodes/n2:drain", ["If-Match": "\"99\""])
@@ -171,7 +171,7 @@ struct `Edits through a master` {
 
     @Test func `create jobs whose scheduled times can be listed for a range`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let path = "/v1/jobs/a/next?from=2030-01-01T03:00:00Z&to=2030-01-03T03:00:00Z&n=10"
         let items = try await cluster.ask("GET", path).document["items"]?.array ?? []
         let expected = (1...3).map { Value.string("2030-01-0\($0)T03:00:00Z") }

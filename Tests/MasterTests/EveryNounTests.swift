@@ -5,11 +5,11 @@ import Synchronization
 import Testing
 import Vocabulary
 
-/// Goes by the table of commands, so that a new noun or option is in it without a line here.
+/// Reads the table of commands, so that a new noun or option is tested without a change here.
 @Suite struct `Every noun` {
     private let table = RotaTable.table
 
-    /// The groups that have a list, but for the audit log and timers, which no name alone finds.
+    /// The nouns that have a `list` command, except those whose items a name alone does not find.
     private var nouns: [String] {
         table.subcommands(after: []).map(\.word).filter {
             command($0, .list) != nil && !["audit", "timer"].contains($0)
@@ -27,7 +27,7 @@ import Vocabulary
         return String(title.dropFirst(noun.count + 1))
     }
 
-    /// `command` with names that are there, and `name` for its first argument.
+    /// A line for `command` that names existing objects; `name` replaces its first argument.
     private func line(
         _ command: Command,
         about name: String? = nil,
@@ -94,8 +94,10 @@ import Vocabulary
 
     @Test func `exits with 3 for a wrong name, and says which was meant`() async throws {
         try await TestCLI.populated { cli in
-            func expectSlip(of name: String, in line: (String) async throws -> String) async throws
-            {
+            func expectSuggestion(
+                of name: String,
+                in line: (String) async throws -> String
+            ) async throws {
                 let line = try await line(name + "x")
                 let outcome = await cli.rota(line)
                 #expect(outcome.code == .notFound && outcome.output == "", "\(line)")
@@ -110,31 +112,31 @@ import Vocabulary
                 let verbs: [CommonVerb] =
                     [.show, .edit, .remove] + (command(noun, .add) == nil ? [] : [.set])
                 for command in verbs.compactMap({ command(noun, $0) }) {
-                    try await expectSlip(of: name) { try await line(command, about: $0, cli) }
+                    try await expectSuggestion(of: name) { try await line(command, about: $0, cli) }
                 }
             }
-            // Also before anybody has confirmed; a node that gossip has forgotten can be removed.
+            // `rm` checks the name before it asks. Only a node may be unknown and still be removed.
             for noun in nouns where command(noun, .remove) != nil && noun != "node" {
-                try await expectSlip(of: try await first(noun, cli)) { "\(noun) rm \($0)" }
+                try await expectSuggestion(of: try await first(noun, cli)) { "\(noun) rm \($0)" }
             }
             for start in [
                 "run list --job", "message list --job", "silence add", "run show", "incident ack",
             ] {
-                try await expectSlip(of: "hello") { "\(start) \($0)" }
+                try await expectSuggestion(of: "hello") { "\(start) \($0)" }
             }
-            try await expectSlip(of: "ops") { "message list --channel \($0)" }
+            try await expectSuggestion(of: "ops") { "message list --channel \($0)" }
         }
     }
 
     @Test func `deletes none of several if one of them is in use`() async throws {
         try await TestCLI.with { cli in
             for pool in ["free", "used"] { await cli.done("pool add \(pool) limit=1") }
-            try await cli.cluster.make("etl", ["shell": "true", "pool": "used"])
+            try await cli.cluster.makeJob("etl", ["shell": "true", "pool": "used"])
             #expect(await cli.rota("pool rm free used --yes").code == .conflict)
             #expect(await cli.done("pool list -o name").output == "pool/free\npool/used\n")
 
-            try await cli.cluster.make("alone")
-            try await cli.cluster.make("load", ["shell": "true", "after": "etl"])
+            try await cli.cluster.makeJob("alone")
+            try await cli.cluster.makeJob("load", ["shell": "true", "after": "etl"])
             #expect(await cli.rota("job rm alone etl --yes").errors.contains("load"))
             #expect(await cli.done("job list -o name").output.contains("job/alone"))
         }
@@ -181,6 +183,7 @@ import Vocabulary
                     count += 1
                 }
             }
+            // This guards against a loop that finds no options.
             #expect(count >= 18)
         }
     }
@@ -189,7 +192,7 @@ import Vocabulary
         try await TestCLI.populated { cli in
             let commands = table.commands.filter { $0.arguments.contains { $0.name == "RUN" } }
             #expect(commands.count >= 9)
-            let newest = try await cli.runs(1, of: "hello", ending: nil)[0]
+            let newest = try await cli.makeRuns(1, of: "hello", ending: nil)[0]
             for command in commands {
                 let line = try await line(command, cli)
                 let requests = await cli.rota(line + " -v").errors
@@ -203,24 +206,27 @@ import Vocabulary
 
     @Test func `is completed wherever a word names one`() {
         // The keys of timers are an application's, and come by the million.
-        let texts = ["TEXT", "URL", "DATE", "VERSION", "WORD", "KEY", "NEW"]
-        // A user of the host or of a channel, a job's own secrets, the keys of messages and timers.
-        let namesakes = ["user", "secret", "key", "timer"]
+        let freeTexts = ["TEXT", "URL", "DATE", "VERSION", "WORD", "KEY", "NEW"]
+        // These name an account on a host or channel, a job's own secret, or a key, not an object.
+        let optionsNamedLikeNouns = ["user", "secret", "key", "timer"]
         for command in table.commands {
             let makesOne = ["add", "create"].contains(command.path.last)
             for argument in command.arguments where argument.source == .anything {
                 let isNew = makesOne && argument == command.arguments.first
-                #expect(isNew || texts.contains(argument.name), "\(command.path) \(argument.name)")
+                #expect(
+                    isNew || freeTexts.contains(argument.name),
+                    "\(command.path) \(argument.name)"
+                )
             }
             for option in command.options + table.globalOptions where option.source == .anything {
-                // These two are the words of a job's own fields.
+                // Here POLICY and TEMPLATE stand for values of a job's fields, not for objects.
                 let value =
                     ["POLICY", "TEMPLATE"].contains(option.valueName) ? "" : option.valueName
                 let isNoun = [option.name, value.lowercased()].contains {
                     Noun(.names(of: $0)) != nil || $0 == "run"
                 }
                 #expect(
-                    !isNoun || namesakes.contains(option.name),
+                    !isNoun || optionsNamedLikeNouns.contains(option.name),
                     "\(command.path) \(option.name)"
                 )
             }

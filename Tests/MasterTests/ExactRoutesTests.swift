@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-/// Guards against changes that nobody asked for, and answers to other questions.
+/// Guards against a request that changes more than it says, or whose options are ignored.
 @Suite(.tags(.integration), .serialized)
 struct `The API` {
     private let any = ["If-Match": "*"]
@@ -16,7 +16,7 @@ struct `The API` {
 
     @Test func `changes nothing in a dry run`() async throws {
         let cluster = try await MasterCluster()
-        for name in ["a", "b"] { try await cluster.make(name) }
+        for name in ["a", "b"] { try await cluster.makeJob(name) }
         let before = try await cluster.store.pulse()
         let items: Value = ["items": [["name": "b", "spec": ["shell": "true"]]]]
         let trials: [(String, String, Value?)] = [
@@ -40,31 +40,32 @@ struct `The API` {
 
     @Test func `refuses unknown query parameters, except on a few listed routes`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let routes = try await cluster.ask("GET", "/v1").document["routes"]?.array ?? []
         #expect(routes.count > 30)
         for route in routes.compactMap(\.string) {
             let parts = route.split(separator: " ")
             let (method, pattern) = (String(parts[0]), parts[1])
-            let isForeign =
+            let ignoresUnknownParameters =
                 [
                     "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
                     "/v1/member/failures", "/v1/cluster/authority", "/v1/cluster/members:join",
                     "/v1/openapi.json", "/v1/messages/{id}/receipts/{token}",
                     "/hooks/{owner}/{job}", "/v1/logins", "/v1/logins:check",
                 ].contains(pattern) || route == "POST /v1/sessions"
+            // Each placeholder becomes `a`, so `{name}:pause` becomes `a:pause`.
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment
             }.joined(separator: "/")
             let status = try await cluster.ask(method, "/\(path)?nonsense=1", headers: any).status
-            #expect((status == 400) != isForeign, "\(route): \(status)")
+            #expect((status == 400) != ignoresUnknownParameters, "\(route): \(status)")
         }
         try await cluster.end()
     }
 
     @Test func `checks If-Match and If-None-Match before it changes anything`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let before = try await cluster.store.pulse()
         let other = ["If-Match": "\"99\""]
         for path in ["a:pause", "a/runs", "a:backfill"] {
@@ -118,7 +119,7 @@ struct `The API` {
         #expect(late.document["errors"]?.array?.first?["pointer"] == "#/items/0/version")
         #expect(try await cluster.ask("POST", "/v1/apply", manifest(2)).status == 200)
         #expect(try await cluster.ask("GET", path).document["version"] == 3)
-        // The same once more is no change, whatever it was based on.
+        // A manifest that changes nothing is accepted, even with an old version.
         #expect(try await cluster.ask("POST", "/v1/apply", manifest(2)).status == 200)
         try await cluster.end()
     }
@@ -144,7 +145,7 @@ struct `The API` {
     @Test func `shows one tenant unless it is asked for all, listed or watched`() async throws {
         let cluster = try await MasterCluster()
         for tenant in ["acme", "default"] {
-            for name in ["a", "b"] { try await cluster.make(name, tenant: tenant) }
+            for name in ["a", "b"] { try await cluster.makeJob(name, tenant: tenant) }
         }
         func tenants(_ events: [Value]) -> [String] {
             events.compactMap { $0["object"]?["tenant"]?.string }
@@ -170,7 +171,7 @@ struct `The API` {
 
     @Test func `does not retry a deleted job's run as a new job of the same name`() async throws {
         let cluster = try await MasterCluster()
-        let old = try await cluster.make("a")
+        let old = try await cluster.makeJob("a")
         #expect(try await cluster.ask("POST", "/v1/jobs/a/runs").status == 201)
         let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
         let session = try await cluster.store.openSession(node, term: .seconds(60))
@@ -197,7 +198,7 @@ struct `The API` {
         _ = try await cluster.store.finish(session, completions: [end])
         #expect(try await cluster.ask("POST", "/v1/runs/\(run)/nothing").status == 404)
         #expect(try await cluster.ask("DELETE", "/v1/jobs/a", headers: any).status == 200)
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         #expect(try await cluster.ask("POST", "/v1/runs/\(run):retry").status == 409)
         #expect(try await cluster.store.dueStarts(perJob: 10).isEmpty)
         try await cluster.end()

@@ -10,16 +10,16 @@ import Vocabulary
 
 @testable import Master
 
-private let third = String(repeating: "x", count: PageLimits.bytes / 3)
+private let thirdOfPage = String(repeating: "x", count: PageLimits.bytes / 3)
 
 @Suite(.tags(.integration))
 struct `Pages of members and starts` {
     @Test func `of starts end at the byte limit, and say that there are more`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let job = ObjectKey(tenant: "default", kind: .job, name: "a")
         for _ in 0..<3 {
-            _ = try await cluster.store.addManualStart(job, id: .random, author: third)
+            _ = try await cluster.store.addManualStart(job, id: .random, author: thirdOfPage)
         }
         for path in ["/v1/triggers", "/v1/triggers?job=a"] {
             let page = try await cluster.ask("GET", path).document
@@ -39,7 +39,7 @@ struct `Pages of members and starts` {
             }
             return PageQuery().page(of: members)
         }
-        let large = page(of: ["a", "b", "c"], troubles: [third])
+        let large = page(of: ["a", "b", "c"], troubles: [thirdOfPage])
         #expect(large.items.count == 2 && large.next == "b")
         let many = page(of: (1_000..<2_500).map { "n\($0)" })
         #expect(many.items.count == 1_500 && many.next == nil)
@@ -47,14 +47,14 @@ struct `Pages of members and starts` {
 
     @Test func `of members continue after their cursor`() async throws {
         let cluster = try await MasterCluster()
-        let node = try await cluster.open("n1")
+        let node = try await cluster.openMember("n1")
         await node.join()
         try await requireEventually { try await cluster.snapshot(of: "n1") != nil }
         for path in ["/v1/nodes", "/v1/cluster/members", "/v1/cluster/views"] {
             let first = try await cluster.ask("GET", path + "?limit=1").document
-            #expect(first.each("name") == ["m1"] && first["next"] == "m1", "\(path)")
+            #expect(first.column("name") == ["m1"] && first["next"] == "m1", "\(path)")
             let second = try await cluster.ask("GET", path + "?limit=1&cursor=m1").document
-            #expect(second.each("name") == ["n1"] && second["next"] == .null, "\(path)")
+            #expect(second.column("name") == ["n1"] && second["next"] == .null, "\(path)")
         }
         await node.gossip.leave()
         try await cluster.end()

@@ -40,21 +40,21 @@ import Vocabulary
                     == status
             )
         }
-        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.each("name") == ["a"])
+        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.column("name") == ["a"])
         try await cluster.end()
     }
 
     @Test func `at the same moment all get their link`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         try await withThrowingDiscardingTaskGroup { group in
             for number in 1...5 {
                 group.addTask {
-                    try await cluster.make("b\(number)", ["after": "a", "shell": "true"])
+                    try await cluster.makeJob("b\(number)", ["after": "a", "shell": "true"])
                 }
             }
         }
-        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.each("name").count == 6)
+        #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.column("name").count == 6)
         try await cluster.end()
     }
 }
@@ -62,9 +62,9 @@ import Vocabulary
 @Suite struct `A job in a chain` {
     @Test func `requires the preceding approval at compatible endpoints too`() async throws {
         let cluster = try await MasterCluster(compat: [.dkron, .xxlJob])
-        try await cluster.make("sign-off", ["approval": ["by": ["ada"]]])
-        try await cluster.make("release", ["after": "sign-off", "shell": "true"])
-        try await cluster.make(
+        try await cluster.makeJob("sign-off", ["approval": ["by": ["ada"]]])
+        try await cluster.makeJob("release", ["after": "sign-off", "shell": "true"])
+        try await cluster.makeJob(
             "sweep",
             ["after": "sign-off", "executor": ["app": "shop", "handler": "sweep", "id": 7]]
         )
@@ -83,12 +83,12 @@ import Vocabulary
 
     @Test func `is answered with a warning if a result can rewrite its JSON`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("load")
+        try await cluster.makeJob("load")
         let spec: Value = [
             "after": "load",
             "http": ["url": "https://pay.example/", "body": #"{"a": "{{after.load.a}}"}"#],
         ]
-        let job = try await cluster.make("pay", spec)
+        let job = try await cluster.makeJob("pay", spec)
         let plan = try await cluster.ask(
             "POST",
             "/v1/apply?dry_run=1",

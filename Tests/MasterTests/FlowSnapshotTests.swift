@@ -23,9 +23,9 @@ import Vocabulary
             #expect(try await cli.get("jobs/sum/grid")["instants"] == [])
             for ends in [[RunState.failed], [.succeeded, .failed, .succeeded], [.succeeded]] {
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/load/runs")
-                for end in ends { try await node.finish(node.take(), as: end) }
+                for end in ends { try await node.finish(node.claimDue(), as: end) }
             }
-            _ = try await node.take()
+            _ = try await node.claimDue()
             let grid = try await cli.get("jobs/mail/grid")
             #expect(grid.column("states").dropFirst().first == ["not-run", "failed", "running"])
             for (index, instant) in (grid["instants"]?.allStrings ?? []).enumerated() {
@@ -53,7 +53,7 @@ import Vocabulary
     func `has the question that waits for a person`(_ store: TestStore) async throws {
         try await TestCLI.with(store) { cli in
             try await cli.save("job", "ask", ["description": "Ship?", "approval": [:]])
-            try await cli.runs(1, of: "ask", ending: nil)
+            try await cli.makeRuns(1, of: "ask", ending: nil)
             let incidents = try await cli.get("incidents")["items"]?.array
             let id = try #require(incidents?.first { $0["kind"] == "approval" }).text("id")
             #expect(
@@ -83,9 +83,9 @@ import Vocabulary
                     ["shell": "true", "pool": "db", "priority": .of(priority)]
                 )
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/\(name)/runs")
-                holder += try await node.take()
+                holder += try await node.claimDue()
             }
-            _ = try await node.start(cli.cluster.make("outside"))
+            _ = try await node.start(cli.cluster.makeJob("outside"))
             #expect(
                 try await cli.get("pools/db/use?tenant=shop") == ["running": [], "waiting": []]
             )
@@ -95,7 +95,7 @@ import Vocabulary
                 #expect(use.column("job", of: "running") == [line.removeFirst()])
                 #expect(use.column("job", of: "waiting") == line)
                 try await node.finish(holder, as: .succeeded)
-                holder = try await node.take()
+                holder = try await node.claimDue()
             }
             #expect(try await cli.cluster.ask("GET", "/v1/pools/none/use").status == 404)
         }
@@ -107,7 +107,7 @@ import Vocabulary
             try await cli.save("pool", "db", ["limit": 1])
             try await cli.save("job", "order", ["shell": "true", "timers": [:], "pool": "db"])
             _ = try await timers.batch([["key": "a", "in": "0s"]])
-            let run = try #require(try await timers.run(as: nil).first).run
+            let run = try #require(try await timers.runDue(as: nil).first).run
             #expect(
                 try await cli.get("pools/db/use").column("id", of: "running") == [
                     .string(run.text)

@@ -74,6 +74,7 @@ import Vocabulary
 
     @Test func `gets what its filters and orders ask for`() async throws {
         let client = try await ForeignClient(.dkron)
+        // A filter has to find a long value of the metadata too.
         let long = String(repeating: "x", count: 200)
         for job in [
             job("bad"), job("good"),
@@ -82,7 +83,7 @@ import Vocabulary
             try await client.post("/v1/jobs", job)
         }
         for (name, state) in [("bad", RunState.failed), ("good", .failed), ("good", .succeeded)] {
-            _ = try await client.cli.runs(1, of: name, ending: state)
+            _ = try await client.cli.makeRuns(1, of: name, ending: state)
         }
         for (query, names) in [
             "disabled=true": "off", "disabled=false": "bad good", "status=failed": "bad",
@@ -181,6 +182,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A time in 2093, one in 2199, and the first again with a body of over 64 KiB.
         ("3893456000", 1, true), ("7258000000", 1, false), ("3893456000", 70_000, false),
     ])
     func `gets a timer, or a job of its own for what no timer can hold`(

@@ -10,6 +10,7 @@ import Vocabulary
         await cli.done("tenant set default jobs=3")
         let path = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }
+        // Jobs and their parents: `orphan` lacks its parent, and `beyond` exceeds the quota.
         try [("b", "a"), ("orphan", "gone"), ("a", ""), ("c", ""), ("beyond", "b")].map {
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
         }.joined().write(toFile: path, atomically: false, encoding: .utf8)
@@ -130,7 +131,7 @@ import Vocabulary
         await cli.done("job add a --shell true --every 10s --cooldown 1h")
         await cli.done("job run a")
         let runs = try await TestRuns(cli.cluster)
-        try await runs.finish(runs.take(), as: .succeeded)
+        try await runs.finish(runs.claimDue(), as: .succeeded)
         let status = try await cli.get("jobs/a")["status"]
         let end = try #require(try await cli.get("runs").column("finished").first?.instant)
         #expect(status?["next"]?.instant == end.advanced(by: .seconds(3_600)))

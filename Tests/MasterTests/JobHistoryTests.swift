@@ -20,6 +20,7 @@ import Vocabulary
 
     private func at(_ second: Int64) -> Instant { Instant(unixSeconds: Self.origin + second) }
 
+    /// The facts at the second `now`, when the nodes have dealt with all times up to `handled`.
     private func facts(now: Int64 = 10, handled: Int64 = 10) -> HistoryFacts {
         let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "x")), schedule: "* * * * * *"))
         let record = ObjectRecord(
@@ -50,6 +51,7 @@ import Vocabulary
         return HistoryFacts(common, along: timeline)
     }
 
+    /// The runs for one scheduled time: its attempts in order, or its shards.
     private func runs(
         _ states: [RunState],
         at second: Int64,
@@ -84,6 +86,7 @@ import Vocabulary
         JobHistory(facts, from: HistoryCursor(facts.common.now), limit: 50).entries
     }
 
+    /// An entry as its second, its outcome or kind, and the number of scheduled times in it.
     private func line(_ entry: HistoryEntryView) -> String {
         let word = entry.outcome?.text ?? entry.kind.text
         return "\(entry.at.unixSeconds - Self.origin) \(word) \(entry.count)"
@@ -124,6 +127,7 @@ import Vocabulary
     }
 
     @Test func `has one entry for a month of unclaimed times`() throws {
+        // After 30 days, the count is capped at 1,000.
         let found = entries(facts(now: 2_592_000))
         #expect(found.map(line) == ["2592000 waiting 1000"])
         let entry = try #require(found.first)
@@ -133,7 +137,7 @@ import Vocabulary
 
     @Test func `leaves out the pruned times of a chain`() {
         var facts = facts()
-        facts.common.chainRoot = ("first", false)
+        facts.common.chainRoot = (name: "first", isExpected: false)
         facts.common.job.spec.flow.after = ["first": .succeeded]
         facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: .misfire)]
         facts.chainTimes = [at(10)]
@@ -143,7 +147,7 @@ import Vocabulary
     @Test(arguments: Set(SkipReason.allCases).subtracting([.paused, .after]))
     func `says why the first job skipped a time, to those who may read it`(reason: SkipReason) {
         var facts = facts()
-        facts.common.chainRoot = ("first", false)
+        facts.common.chainRoot = (name: "first", isExpected: false)
         facts.common.job.spec.flow.after = ["first": .succeeded]
         facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: reason)]
         let withCause = WhyReport(facts.facts(at: at(9))).causes
@@ -155,7 +159,7 @@ import Vocabulary
 
     @Test func `folds the steps that waited for their turn, however long`() {
         var facts = facts()
-        facts.common.chainRoot = ("first", false)
+        facts.common.chainRoot = (name: "first", isExpected: false)
         facts.common.job.spec.flow.after = ["first": .succeeded]
         for (second, minutes) in [(Int64(4), Int64(0)), (5, 17), (6, 23)] {
             facts.runs[at(second)] = runs(
@@ -171,7 +175,7 @@ import Vocabulary
 
     @Test func `waits for an upstream job that no node has claimed`() {
         var facts = facts(handled: 7)
-        facts.common.chainRoot = ("extract", false)
+        facts.common.chainRoot = (name: "extract", isExpected: false)
         facts.common.job.spec.flow.after = ["extract": .succeeded]
         #expect(entries(facts).map(line) == ["10 waiting 3"])
         #expect(entries(facts).first?.reasonText?.hasPrefix("waiting for extract") == true)
@@ -183,7 +187,7 @@ import Vocabulary
     ])
     func `says once what a stuck chain is waiting for`(isNodeAlive: Bool, words: String) throws {
         var facts = facts()
-        facts.common.chainRoot = ("first", false)
+        facts.common.chainRoot = (name: "first", isExpected: false)
         facts.common.job.spec.flow.after = ["first": .succeeded]
         facts.chainTimes = [at(10)]
         var chain = ChainState(cursor: at(10))
@@ -245,6 +249,7 @@ import Vocabulary
         all.skips = [SkipRange(from: at(1), through: at(8), count: 7, reason: .paused)]
         all.runs[at(4)] = runs([.succeeded], at: 4)
         let pause = Pause(reason: "disk", since: at(1), until: at(8))
+        // Version 1 is from second 0. Versions 2 and 3 are from second 1, and have the pause.
         all.versions = [3, 2, 1].map { (number: Int64) in
             JobVersionView { version in
                 (version.head.version, version.head.updated) = (number, at(min(number - 1, 1)))

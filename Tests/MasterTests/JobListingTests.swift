@@ -12,21 +12,22 @@ import Vocabulary
 struct `The list of jobs` {
     @Test func `is filtered, sorted, counted and cut by the master`() async throws {
         let cluster = try await MasterCluster()
-        let job = try await cluster.make(
+        let job = try await cluster.makeJob(
             "a",
             ["shell": "true", "labels": ["ETL"], "owner": "ops team"]
         )
-        try await cluster.make(
+        try await cluster.makeJob(
             "b",
             ["shell": "true", "labels": ["etl"], "schedule": "0 0 0 1 1 * 2099"]
         )
-        try await cluster.make(
+        try await cluster.makeJob(
             "c",
             ["shell": "true", "schedule": "* * * * *", "description": "x:y"]
         )
         #expect(try await cluster.names("/v1/jobs?filter=state:new") == ["a", "b", "c"])
         let runs = try await TestRuns(cluster)
         try await runs.finish(try await runs.start(job), as: .failed)
+        // Each filter, with the one-letter names of the jobs that it lists, in order.
         let cases = [
             "state:failed,lost": "a", "tag:etl -state:failed": "b", "label:etl": "ab",
             "owner:%22ops team%22": "a", "next%3C1h": "c", "node:n9": "a", "%22x:y%22": "c",
@@ -55,23 +56,23 @@ struct `The list of jobs` {
             #expect(try await cluster.ask("GET", "/v1/jobs?" + wrong).status == 400)
         }
         #expect(
-            try await cluster.ask("GET", "/v1/jobs").document.each("status")[0]["last"]?["state"]
+            try await cluster.ask("GET", "/v1/jobs").document.column("status")[0]["last"]?["state"]
                 == "failed"
         )
         #expect(
-            try await cluster.ask("GET", "/v1/jobs?runs=20").document.each("status").map {
+            try await cluster.ask("GET", "/v1/jobs?runs=20").document.column("status").map {
                 $0["runs"]?.array?.count
             } == [1, 0, 0]
         )
-        #expect(try await cluster.ask("GET", "/v1/attention").document.each("count").last == 1)
+        #expect(try await cluster.ask("GET", "/v1/attention").document.column("count").last == 1)
         let stats = try await cluster.ask("GET", "/v1/stats?job=a&days=2").document
-        #expect(stats.each("failures").contains(1))
+        #expect(stats.column("failures").contains(1))
         try await cluster.end()
     }
 
     @Test func `accepts its own responses as input, and a re-imported crontab`() async throws {
         let cluster = try await MasterCluster()
-        let job = try await cluster.make("a").with(["spec": ["shell": "false"]])
+        let job = try await cluster.makeJob("a").with(["spec": ["shell": "false"]])
         #expect(try await cluster.ask("PUT", "/v1/jobs/a", job).status == 200)
         let late = try await cluster.ask("PUT", "/v1/jobs/a", job)
         #expect(late.status == 412 && late.document["current"]?["version"] == 2)
@@ -93,6 +94,7 @@ struct `The list of jobs` {
 
     @Test func `accepts only one request body per idempotency key`() async throws {
         let cluster = try await MasterCluster()
+        // An invalid request leaves the key free, a repetition succeeds, and another body fails.
         for (name, status) in [("A", 422), ("a", 201), ("a", 200), ("b", 422)] {
             #expect(
                 try await cluster.ask(
@@ -103,7 +105,7 @@ struct `The list of jobs` {
                 ).status == status
             )
         }
-        #expect(try await cluster.ask("GET", "/v1/audit").document.each("subject") == ["a"])
+        #expect(try await cluster.ask("GET", "/v1/audit").document.column("subject") == ["a"])
         try await cluster.end()
     }
 

@@ -9,6 +9,9 @@ import Vocabulary
 
 @testable import Master
 
+/// Two items of this size fit on a page of 2 MiB, and three do not.
+private let largeItemBytes = 710_000
+
 private func letters(_ count: Int) -> String { String(repeating: "x", count: count) }
 
 /// A mapping with `count` names that nobody knows.
@@ -28,9 +31,10 @@ extension MasterCluster {
         var cursor: String? = ""
         while let start = cursor, pages.count < 20 {
             let answer = try await send("GET", "\(path)&cursor=\(start)")
+            // The 200 bytes allow for the JSON around the items.
             #expect(answer.body.count <= PageLimits.bytes + 200, "\(path)")
             let page = try JSON.parse(answer.body)
-            pages.append(page.each(field))
+            pages.append(page.column(field))
             cursor = page["next"]?.string
         }
         return pages
@@ -41,7 +45,7 @@ extension MasterCluster {
         try await apply([["kind": "channel", "name": "ops", "spec": spec]])
     }
 
-    /// Sends 4,096 bytes, repeated, to each of so many recipients.
+    /// Sends each recipient a text that expands to `repeats` times 4,096 bytes.
     fileprivate func message(
         repeats: Int,
         recipients: Int
@@ -126,7 +130,7 @@ extension MasterCluster {
 
     @Test func `gets a short list of faults`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let requests: [(String, Value)] = [
             ("/v1/jobs/a/runs", ["parameters": unknownNames(20_000)]),
             ("/v1/jobs/a/runs", unknownNames(2_000)),
@@ -135,6 +139,7 @@ extension MasterCluster {
         for (path, body) in requests {
             let answer = try await cluster.send("POST", path, body)
             #expect(answer.status == 422 && answer.body.count < 64 << 10, "\(path)")
+            // The list stops at the first error beyond one hundred.
             #expect(try JSON.parse(answer.body).items("errors").count == 101, "\(path)")
         }
         let spec: Value = ["shell": "true", "parameters": unknownNames(30_000)]
@@ -152,7 +157,7 @@ extension MasterCluster {
 
     @Test func `of jobs continues after a page that reaches the byte limit`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.apply(["a", "b", "c"].map { job($0, letters(710_000)) })
+        try await cluster.apply(["a", "b", "c"].map { job($0, letters(largeItemBytes)) })
         #expect(try await cluster.pages("/v1/jobs?limit=1000", "name") == [["a", "b"], ["c"]])
         // A master that needs over ten seconds for its index asks the caller to try again.
         try await requireEventually {
@@ -166,7 +171,7 @@ extension MasterCluster {
         let cluster = try await MasterCluster()
         for number in 1...24 {
             // The large ones fill more than a page, and lie between small ones.
-            let body = (4...6).contains(number) ? letters(710_000) : ""
+            let body = (4...6).contains(number) ? letters(largeItemBytes) : ""
             var manifest = job("a", body)
             manifest = manifest.with([
                 "spec": manifest["spec"]?.with(["owner": .string("o\(number)")]) ?? [:]
@@ -185,7 +190,8 @@ extension MasterCluster {
     @Test func `of messages is paged by bytes, even if a filter excludes them all`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.addChannel()
-        let sent = try await cluster.message(repeats: 175, recipients: 3).document.each("id")
+        // Each message has about 717,000 bytes, so two fit on a page.
+        let sent = try await cluster.message(repeats: 175, recipients: 3).document.column("id")
         let pages = try await cluster.pages("/v1/messages?limit=1000", "id")
         #expect(pages.map(\.count) == [2, 1] && Set(pages.joined()) == Set(sent))
         #expect(try await cluster.pages("/v1/messages?channel=other", "id") == [[], []])
@@ -195,7 +201,7 @@ extension MasterCluster {
     @Test func `of templates goes on by bytes and by count`() async throws {
         let cluster = try await MasterCluster()
         // The name of a field has no limit of its own.
-        let spec: Value = ["text": "hello", "fields": .object([letters(710_000): "a"])]
+        let spec: Value = ["text": "hello", "fields": .object([letters(largeItemBytes): "a"])]
         try await cluster.apply(
             ["a", "b", "c"].map { ["kind": "template", "name": .string($0), "spec": spec] }
         )
@@ -210,7 +216,7 @@ extension MasterCluster {
             slice.listing(of: Array(repeating: LinkView { $0.link = letters(bytes) }, count: 3))
         }
         #expect(listing(ofBytes: 1).next == "z")
-        let page = listing(ofBytes: 710_000)
+        let page = listing(ofBytes: largeItemBytes)
         #expect(page.items.count == 2 && page.next == "b")
     }
 }

@@ -18,7 +18,7 @@ import Vocabulary
 
 @testable import Master
 
-/// A master in this process, and members beside it that have no node on top of them.
+/// A master in this process, and members beside it that gossip but run no jobs.
 final class MasterCluster: Sendable {
     let folder: String
     let store: any LeaseStore
@@ -52,14 +52,14 @@ final class MasterCluster: Sendable {
         self.master = master
         self.stop = stop
         running = Task { await master.run(until: stopping) }
-        // Its own record is the first commit, which a test's first edit is not to race with.
+        // The master commits its own record first, and a test's first edit must not race with that.
         try await requireEventually {
             try await master.context.replica.record(MemberDocument.key(of: NodeName("m1"))) != nil
         }
     }
 
     /// Opens a member that takes part in gossip once it is started.
-    func open(_ name: String) async throws -> MemberServices {
+    func openMember(_ name: String) async throws -> MemberServices {
         try await MemberServices.open(
             MemberServices.Plan(
                 name: NodeName(name),
@@ -94,7 +94,7 @@ final class MasterCluster: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    /// What the master answers to whoever has `token`, another member if there is none.
+    /// Sends a request with `token`, or else with the members' own token, and parses the response.
     func ask(
         _ method: String,
         _ path: String,
@@ -106,7 +106,7 @@ final class MasterCluster: Sendable {
         return (answer.status, (try? JSON.parse(answer.body)) ?? .null)
     }
 
-    /// The same with the answer as it came.
+    /// Like `ask`, but returns the response unparsed.
     func send(
         _ method: String,
         _ path: String,
@@ -125,7 +125,7 @@ final class MasterCluster: Sendable {
         return try await client.send(call)
     }
 
-    /// What the master answers to a body that is sent letter by letter.
+    /// Like `ask`, but sends `text` verbatim as the body.
     func ask(
         _ method: String,
         _ path: String,
@@ -144,7 +144,7 @@ final class MasterCluster: Sendable {
 
     /// Makes a job, which must not be there yet.
     @discardableResult
-    func make(
+    func makeJob(
         _ name: String,
         _ spec: Value = ["shell": "true", "schedule": "0 3 * * *"],
         tenant: String = "default"
@@ -174,7 +174,6 @@ final class MasterCluster: Sendable {
         call.headers = [
             (name: "Authorization", value: "Bearer \(token ?? GossipKeys(ring).memberToken)")
         ]
-        call.timeout = nil
         let text = Mutex<[UInt8]>([])
         let reader = Task { [client, call] in
             try await client.stream(call) { event in

@@ -42,25 +42,25 @@ struct `A scrape` {
     @Test func `counts troubles from zero, and back`() async throws {
         let cluster = try await MasterCluster()
         let failed = #"rota_troubles{tenant="default",kind="failed"}"#
-        let well = try await scrape(cluster, token: nil)
-        #expect(well["rota_store_up"] == "1" && well[failed] == "0")
-        #expect(Set(troubles(well).values) == ["0"])
+        let healthy = try await scrape(cluster, token: nil)
+        #expect(healthy["rota_store_up"] == "1" && healthy[failed] == "0")
+        #expect(Set(troubles(healthy).values) == ["0"])
         let runs = try await TestRuns(cluster)
-        let jobs = [try await cluster.make("load"), try await cluster.make("report")]
+        let jobs = [try await cluster.makeJob("load"), try await cluster.makeJob("report")]
         for job in jobs { try await runs.finish(try await runs.start(job), as: .failed) }
         let bad = troubles(try await scrape(cluster, token: nil))
         #expect(bad.filter { $0.value != "0" } == [failed: "2"])
         for job in jobs { try await runs.finish(try await runs.start(job), as: .succeeded) }
-        #expect(troubles(try await scrape(cluster, token: nil)) == troubles(well))
+        #expect(troubles(try await scrape(cluster, token: nil)) == troubles(healthy))
         try await cluster.end()
     }
 
     @Test func `names other tenants only to a role for the whole cluster`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        try await cluster.make("quiet", tenant: "mill")
+        try await cluster.makeJob("quiet", tenant: "mill")
         for tenant in ["shop", "bank"] {
-            let job = try await cluster.make("load", tenant: tenant)
+            let job = try await cluster.makeJob("load", tenant: tenant)
             try await runs.finish(try await runs.start(job), as: .failed)
         }
         let shop = #"rota_troubles{tenant="shop",kind="failed"}"#
@@ -93,7 +93,10 @@ struct `A scrape` {
         }
         return page.reduce(into: [:]) { found, sample in
             guard sample.key.hasPrefix("rota_job_") else { return }
-            let name = sample.key.dropFirst(9).replacing(/tenant="default",|job=|"/, with: "")
+            let name = sample.key.dropFirst("rota_job_".count).replacing(
+                /tenant="default",|job=|"/,
+                with: ""
+            )
             found[String(name)] = sample.value
         }
     }
@@ -101,14 +104,15 @@ struct `A scrape` {
     @Test func `follows a job from no run over a success to a failure`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let job = try await cluster.make("load")
-        try await cluster.make("manual", ["shell": "true"])
+        let job = try await cluster.makeJob("load")
+        try await cluster.makeJob("manual", ["shell": "true"])
         let (success, next) = (
             "last_success_timestamp_seconds{load}", "next_timestamp_seconds{load}"
         )
         let new = try await jobs(cluster)
         #expect(Set(new.keys) == [success, next] && new[success] == "0")
         let due = try #require(new[next].flatMap { Int64($0) })
+        // The job's default schedule is 03:00 UTC every day.
         #expect(due % 86_400 == 3 * 3_600 && due > SystemClock.wall.unixSeconds - 60)
 
         let first = try await runs.start(job)
@@ -137,13 +141,13 @@ struct `A scrape` {
     @Test func `counts a success only when all shards have succeeded`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        try await cluster.make("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
+        try await cluster.makeJob("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
         let success = "last_success_timestamp_seconds{load}"
         for second in [RunState.failed, .succeeded] {
             #expect(try await cluster.send("POST", "/v1/jobs/load/runs").status < 300)
             var shards: [Grant] = []
             try await requireEventually {
-                shards += try await runs.take()
+                shards += try await runs.claimDue()
                 return shards.count == 2
             }
             try await runs.finish([shards[0]], as: .succeeded)
@@ -159,7 +163,7 @@ struct `A scrape` {
     @Test func `follows an outcome that a person has marked`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let grants = try await runs.start(try await cluster.make("load"))
+        let grants = try await runs.start(try await cluster.makeJob("load"))
         try await runs.finish(grants, as: .failed)
         let success = "last_success_timestamp_seconds{load}"
         #expect(try await jobs(cluster)[success] == "0")
@@ -172,17 +176,17 @@ struct `A scrape` {
 
     @Test func `has a next time that moves on`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("tick", ["shell": "true", "schedule": "@every 1s"])
+        try await cluster.makeJob("tick", ["shell": "true", "schedule": "@every 1s"])
         let next = "next_timestamp_seconds{tick}"
         let first = try #require(try await jobs(cluster)[next])
-        try await requireEventually { try await jobs(cluster)[next] ?? "" > first }
+        try await requireEventually { try await (jobs(cluster)[next] ?? "") > first }
         try await cluster.end()
     }
 
     @Test func `has only the jobs that the token may see and the filter selects`() async throws {
         let cluster = try await MasterCluster()
         for (tenant, name) in [("shop", "load"), ("shop", "mail"), ("bank", "load")] {
-            try await cluster.make(name, tenant: tenant)
+            try await cluster.makeJob(name, tenant: tenant)
         }
         func names(_ query: String, _ token: String? = nil) async throws -> [String] {
             try await jobs(cluster, query, token: token).keys.filter { $0.hasPrefix("next") }
@@ -200,13 +204,14 @@ struct `A scrape` {
 
     @Test func `with too many jobs gives each tenant its turn, and counts the rest`() async throws {
         let cluster = try await MasterCluster()
-        for number in 10..<30 { try await cluster.make("j\(number)", tenant: "big") }
-        try await cluster.make("only", tenant: "small")
+        for number in 10..<30 { try await cluster.makeJob("j\(number)", tenant: "big") }
+        try await cluster.makeJob("only", tenant: "small")
         let all = try await cluster.master.context.jobs(in: nil, within: .all)
         for seed in 0..<UInt64(20) {
             var (sample, chance) = (JobSample(limit: 4), SeededGenerator(seed: seed))
             for job in all.shuffled(using: &chance) { sample.add(job) }
             #expect(sample.jobs.map(\.key.name) == ["j10", "j11", "j12", "only"], "seed \(seed)")
+            // Of 21 jobs, 4 are in the sample.
             #expect(sample.omitted == 17)
         }
         try await cluster.end()
@@ -237,10 +242,10 @@ struct `A scrape` {
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
         let runs = try await TestRuns(cluster)
-        let grant = try #require(try await runs.start(try await cluster.make("load")).first)
-        let well = samples(await NodeMetrics.text(of: node.context))
-        #expect(well["rota_store_up"] == "1" && well["rota_ends_late"] == "0")
-        #expect(well["rota_session_lost"] == "1", "it has not opened one")
+        let grant = try #require(try await runs.start(try await cluster.makeJob("load")).first)
+        let healthy = samples(await NodeMetrics.text(of: node.context))
+        #expect(healthy["rota_store_up"] == "1" && healthy["rota_ends_late"] == "0")
+        #expect(healthy["rota_session_lost"] == "1", "it has not opened one")
         proxy.isMute = true
         let delivering = Task { await node.context.completions.run() }
         let end = Completion(
@@ -273,6 +278,7 @@ struct `A scrape` {
             await gate.opened()
             return 1
         }
+        // All five time out on one query. A later query shows by its own number that it has run.
         for _ in 1...5 { #expect(await probe.result(about: "shop", hanging) == nil) }
         try await requireEventually { await probe.result(about: "bank") { 2 } == 2 }
         try await requireEventually { asked.withLock { $0 } > 0 }

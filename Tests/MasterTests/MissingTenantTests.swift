@@ -7,7 +7,7 @@ import Vocabulary
 struct `A tenant that is not there` {
     @Test func `is named in a response header, along with a similar tenant`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("pay", tenant: "shop")
+        try await cluster.makeJob("pay", tenant: "shop")
         _ = try await cluster.ask("PATCH", "/v1/tenants/empty", ["spec": [:]])
         let requests = [
             ("GET", "cluster", 200), ("GET", "jobs", 200), ("GET", "runs", 200),
@@ -60,7 +60,7 @@ struct `A tenant that is not there` {
 
     @Test func `causes hints that name only the caller's own tenant`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("pay", tenant: "bank")
+        try await cluster.makeJob("pay", tenant: "bank")
         let token = try await cluster.token(tenant: "shop", role: .admin)
         let hints = [
             "shpo": "Did you mean shop?", "bnak": "rota tenant list", "bank": "rota tenant list",

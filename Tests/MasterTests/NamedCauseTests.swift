@@ -13,17 +13,17 @@ import Vocabulary
             for _ in 1...2 { await cli.done("job run extract") }
             let starts = await cli.done("run list --state waiting -o json").document
             let noNode: Value = "for an eligible node: no nodes are known"
-            #expect(starts.each("waits") == [noNode, noNode])
-            _ = try await chain.runs.take()
+            #expect(starts.column("waits") == [noNode, noNode])
+            _ = try await chain.runs.claimDue()
             let rest = await cli.done("run list --state waiting -o json").document
-            #expect(rest.each("waits") == ["for the current run to end"])
+            #expect(rest.column("waits") == ["for the current run to end"])
         }
     }
 
     @Test func `names each timer that has started before its cancel`() async throws {
         try await TimerCLI.with { timers in
             for key in ["k1", "k2"] { await timers.cli.done("timer set order \(key) --in 0s") }
-            try await timers.run(as: .succeeded)
+            try await timers.runDue(as: .succeeded)
             let errors = await timers.cli.rota("timer cancel order k1 k2").errors
             #expect(errors.contains("k1") && errors.contains("k2"), "\(errors)")
         }

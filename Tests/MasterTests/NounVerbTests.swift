@@ -11,13 +11,13 @@ import Vocabulary
 @Suite struct `Command-line verbs` {
     @Test func `resolve a job name to its newest run, or to the one in progress`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make(
+            try await cli.cluster.makeJob(
                 "gate",
                 ["approval": [:], "schedule": "@daily", "overlap": "allow"]
             )
             #expect(await cli.rota("run show gate").errors.contains("No run found for job"))
-            let open = try await cli.runs(2, of: "gate", ending: nil)
-            let newest = try await cli.runs(1, of: "gate", ending: .failed)[0]
+            let open = try await cli.makeRuns(2, of: "gate", ending: nil)
+            let newest = try await cli.makeRuns(1, of: "gate", ending: .failed)[0]
             #expect(await cli.done("run show job/gate -o name").output == "run/\(newest)\n")
             #expect(
                 await cli.done("run show \(newest.lowercased()) -o json").document["job"] == "gate"
@@ -38,8 +38,8 @@ import Vocabulary
                 await cli.done("run list --state waiting -o json").document["items"]?.array?.count
             }
             for name in ["a", "b"] {
-                try await cli.cluster.make(name)
-                try await cli.runs(1, of: name, ending: .failed)
+                try await cli.cluster.makeJob(name)
+                try await cli.makeRuns(1, of: name, ending: .failed)
             }
             #expect(await cli.rota("job run a none").code == .notFound)
             #expect(await cli.rota("run retry a 01JD8ZQ4V0000000000000000A").code == .notFound)
@@ -47,13 +47,14 @@ import Vocabulary
             #expect(await waiting() == 0)
             #expect(await cli.done("job run a b a -o json").document["items"]?.array?.count == 2)
             await cli.done("run retry a b")
+            // `a` and `b` each have one manual start and one retry.
             #expect(await waiting() == 4)
         }
     }
 
     @Test func `choose jobs by a filter, but never by an empty one`() async throws {
         try await TestCLI.with { cli in
-            for name in ["a", "b", "c"] { try await cli.cluster.make(name) }
+            for name in ["a", "b", "c"] { try await cli.cluster.makeJob(name) }
             await cli.done("job set job/a job/b owner=ops")
             let paused = "job list --filter state:paused -o name"
             #expect(await cli.rota("job pause --filter ' '").code == .usage)
@@ -68,7 +69,7 @@ import Vocabulary
 
     @Test func `lead from a former name of a job to its current one`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("a")
+            try await cli.cluster.makeJob("a")
             for (old, new) in [("a", "b"), ("b", "c")] {
                 await cli.done("job rename \(old) \(new)")
                 let answer = await cli.rota("why a")
@@ -83,7 +84,7 @@ import Vocabulary
     @Test func `show an incident's recipients, and find an incident by its job`() async throws {
         try await TestCLI.populated { cli in
             let earlier = cli.cluster.master.context.clock.now.advanced(by: .seconds(-7_200))
-            let late = try await cli.incident(.late, of: "hello", since: earlier)
+            let late = try await cli.openIncident(.late, of: "hello", since: earlier)
             let page = await cli.done("incident show \(late)").output
             #expect(page.contains(/alert for +ada on channel\/ops by policy\/ops/), "\(page)")
             #expect(page.contains(/occurrences +\d/), "\(page)")
@@ -123,7 +124,7 @@ import Vocabulary
         try await TestCLI.with { cli in
             await cli.done("job add hello --shell true")
             #expect(await cli.done("why hello -o json").document["verdict"] == "not-due")
-            try await cli.runs(1, of: "hello", ending: .succeeded)
+            try await cli.makeRuns(1, of: "hello", ending: .succeeded)
             let told = await cli.done("why hello").output
             #expect(told.contains("attempt 1") && !told.contains("nothing was due"), "\(told)")
         }

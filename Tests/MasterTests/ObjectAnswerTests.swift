@@ -88,7 +88,7 @@ import Vocabulary
     @Test func `a job with runs match the golden file`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let job = try await cluster.make("a", ["shell": "true", "schedule": "@yearly"])
+        let job = try await cluster.makeJob("a", ["shell": "true", "schedule": "@yearly"])
         try await runs.finish(try await runs.start(job), as: .failed)
         let text = try await transcript(of: "GET /v1/jobs/a?runs=2", at: cluster)
         try expectGolden(text, named: "job-with-runs.txt")

@@ -14,7 +14,7 @@ import Vocabulary
         ("job", "--shell true", "description"),
     ]
 
-    private func fill(_ cli: TestCLI) async {
+    private func addSamples(_ cli: TestCLI) async {
         for (kind, adding, field) in Self.samples {
             for name in ["a", "b/1", "b/2"] { await cli.done("\(kind) add \(name) \(adding)") }
             await cli.done("\(kind) set a \(field)=first")
@@ -27,7 +27,7 @@ import Vocabulary
 
     @Test func `add, show, change and remove one of every kind`() async throws {
         try await TestCLI.with { cli in
-            await fill(cli)
+            await addSamples(cli)
             for (kind, _, field) in Self.samples {
                 let page = await cli.done("\(kind) show a").output
                 #expect(page.hasPrefix(kind) && page.contains("first"), "\(page)")
@@ -51,7 +51,7 @@ import Vocabulary
 
     @Test func `never write over what somebody else has written meanwhile`() async throws {
         try await TestCLI.with { cli in
-            await fill(cli)
+            await addSamples(cli)
             let other = try await TestCLI(at: cli.cluster)
             cli.state.withLock { $0.edit = { $0.replacing("theirs", with: "mine") } }
             for (kind, adding, field) in Self.samples {
@@ -69,7 +69,7 @@ import Vocabulary
                 #expect(
                     again.errors.contains("You and another user both changed 1 field of \(kind)/a")
                 )
-                // A channel is replaced after a question.
+                // `channel add` would replace the channel after a confirmation, which is not given.
                 let refusal: ExitCode = kind == "channel" ? .refused : .conflict
                 #expect(await cli.rota("\(kind) add a \(adding)").code == refusal)
             }

@@ -12,7 +12,7 @@ struct `Pauses through a master` {
 
     @Test func `end one by one, and the job runs when none is left`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("pay")
+        try await cluster.makeJob("pay")
         let (wrong, moving): (Value, Value) = (["reason": "wrong amounts"], ["reason": "moving"])
         for pause in [wrong, moving, moving] {
             #expect(try await cluster.ask("POST", "/v1/jobs/pay:pause", pause).status == 200)

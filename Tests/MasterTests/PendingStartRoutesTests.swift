@@ -8,7 +8,7 @@ import Vocabulary
 struct `Starts that wait` {
     @Test func `are listed with their cause, and cancelled singly or together`() async throws {
         let cluster = try await MasterCluster()
-        for name in ["a", "b"] { try await cluster.make(name) }
+        for name in ["a", "b"] { try await cluster.makeJob(name) }
         var ids: [Value] = []
         for path in ["a", "a", "a", "b"] {
             let start = try await cluster.ask("POST", "/v1/jobs/\(path)/runs")
@@ -45,6 +45,7 @@ struct `Starts that wait` {
 
     @Test func `say why no node can run them`() async throws {
         try await TestCLI.populated { cli in
+            /// The coded reason for which the first pending start of `job` waits.
             func wait(of job: String) async throws -> Value? {
                 let list = try await cli.cluster.ask("GET", "/v1/triggers?job=\(job)").document
                 return list["items"]?.array?.first?["waits_coded"]
@@ -58,16 +59,17 @@ struct `Starts that wait` {
             #expect(await cli.done("run list --state waiting --job far").output.contains("north"))
             #expect(try await wait(of: "pooled")?["code"] != "awaits-pool")
 
-            try await cli.cluster.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
+            try await cli.cluster.putJob("billed", ["worker": ["app": "shop", "handler": "bill"]])
             await cli.done("job run billed")
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
+            // Now `holder` takes the only slot of the pool.
             await cli.done("job cancel billed")
 
             await cli.done("job cancel pooled")
             await cli.done("job set holder pool=narrow")
             await cli.done("job cancel far yearly")
             await cli.done("job run holder")
-            #expect(try await TestRuns(cli.cluster).take().count == 1)
+            #expect(try await TestRuns(cli.cluster).claimDue().count == 1)
             await cli.done("job run far")
             await cli.done("job run pooled")
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])

@@ -37,6 +37,7 @@ struct `A personal token` {
         }
     }
 
+    /// The token's role in the tenant `shop`, "none", or the HTTP status if it is refused.
     private func role(of token: String, _ cluster: MasterCluster) async throws -> String {
         let me = try await cluster.ask("GET", "/v1/whoami?tenant=shop", token: token)
         return me.status == 200 ? me.document["role"]?.string ?? "none" : "\(me.status)"
@@ -69,9 +70,8 @@ struct `A personal token` {
         let token = try await login.check().document.text("token")
         let job: Value = ["name": "mine", "spec": ["shell": "true"]]
         #expect(try await cluster.ask("POST", "/v1/jobs", job, token: token).status == 201)
-        let entry = try await cluster.ask("GET", "/v1/audit?subject=mine").document.items("items")[
-            0
-        ]
+        let audit = try await cluster.ask("GET", "/v1/audit?subject=mine").document
+        let entry = audit.items("items")[0]
         #expect(entry["by"] == "ada" && entry.text("via").hasPrefix("token "))
         let link = try await cluster.ask("POST", "/v1/sessions:link", token: token).document.text(
             "link"
@@ -158,19 +158,22 @@ struct `A personal token` {
     @Test func `is not given for an expired code, a guessed one, or an old session`() async throws {
         let cluster = try await MasterCluster()
         let ada = try await Browser(cluster, as: ["name": "ada"])
-        func age(_ key: String, by change: (Value) -> Value) async throws {
+        func rewriteLedger(_ key: String, by change: (Value) -> Value) async throws {
             let stored = try JSON.parse(try #require(try await cluster.store.ledger(key)))
             try await cluster.store.post([.put(key, JSON.bytes(change(stored)))])
         }
+        // Just over ten minutes ago, which is too old for a code and for a session that approves.
         let past = Value.of(cluster.master.context.clock.now - .seconds(601))
         let (expired, waiting) = (try await Login(cluster), try await Login(cluster))
-        try await age("local/pending-login/" + expired.begun.text("code").replacing("-", with: ""))
-        {
+        try await rewriteLedger(
+            "local/pending-login/" + expired.begun.text("code").replacing("-", with: "")
+        ) {
             $0.with(["expires": past])
         }
         #expect(try await [expired.approve(in: ada), expired.check().status] == [401, 401])
 
         let eve = try await Browser(cluster, as: ["name": "eve"])
+        // Guesses and new logins are both throttled, long before the loops' own limit of 100.
         var guesses = 0
         while try await eve.send("GET", "/device?code=BBBBBBBB").status == 401, guesses < 100 {
             guesses += 1
@@ -180,7 +183,7 @@ struct `A personal token` {
         while try await Login(cluster).begun["secret"] != nil, logins < 100 { logins += 1 }
         #expect(logins < 50)
 
-        try await age("login/ada") { login in
+        try await rewriteLedger("login/ada") { login in
             login.with([
                 "sessions": .array(login.items("sessions").map { $0.with(["created": past]) })
             ])
@@ -212,6 +215,7 @@ struct `A personal token` {
         let kept = try await derive([:], from: leaked).document.text("token")
         #expect(try await cluster.send("DELETE", "/v1/sessions", token: leaked).status == 204)
         #expect(try await role(of: kept, cluster) == "401")
+        // The user's new role, and the resulting roles of `token`, `limited` and `child`.
         for (given, expected): (Value, [String]) in [
             ("admin", ["admin", "operator", "operator"]),
             ("reader", ["reader", "reader", "reader"]),

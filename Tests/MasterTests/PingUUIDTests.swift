@@ -32,22 +32,25 @@ import Vocabulary
 
     @Test func `is shown to operators, and to no reader`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("beat", spec(Self.first))
+        try await cluster.makeJob("beat", spec(Self.first))
         _ = try await put(spec(Self.second), cluster)
         let reader = try await cluster.token(tenant: "default", role: .reader)
-        let starter = try await cluster.token(tenant: "default", role: .operator)
+        let operatorToken = try await cluster.token(tenant: "default", role: .operator)
         let paths = [
             "", "?fields=spec.ping", "?sort=name", "/beat", "/beat/versions", "/beat/versions/1",
         ]
         for path in paths.map({ "/v1/jobs" + $0 }) {
-            // In this order, so that the reader would get a list that was kept.
-            #expect(try await text(path, cluster, starter).contains(/5bf66975|0c1d2e3f/), "\(path)")
+            // The operator asks first, so that a cached list would leak the uuid to the reader.
+            #expect(
+                try await text(path, cluster, operatorToken).contains(/5bf66975|0c1d2e3f/),
+                "\(path)"
+            )
             let shown = try await text(path, cluster, reader)
             #expect(!shown.contains(/5bf66975|0c1d2e3f/), "\(path)")
             #expect(shown.contains(#""uuid":"hidden""#), "\(path)")
         }
         for path in ["/v1/jobs?watch=1", "/v1/events", "/v1/events?topics=jobs"] {
-            for (token, uuid) in [(starter, Self.second), (reader, "hidden")] {
+            for (token, uuid) in [(operatorToken, Self.second), (reader, "hidden")] {
                 let events = try await cluster.watch(path, token: token, until: #""type":"put"}"#)
                 let shown = events.compactMap { $0.text(at: "object.spec.ping.uuid") }
                 #expect(shown == [uuid], "\(path)")
@@ -71,7 +74,7 @@ import Vocabulary
         let cluster = try await MasterCluster()
         let refused = try await put(spec("hidden"), cluster)
         #expect(refused.text(at: "errors.0.detail")?.contains("hidden on export") == true)
-        try await cluster.make("beat", spec(Self.first))
+        try await cluster.makeJob("beat", spec(Self.first))
         #expect(try await put(spec("hidden"), cluster).text(at: "results.0.action") == "unchanged")
         for (method, period) in [("PUT", "2h"), ("PATCH", "3h")] {
             let job = try await cluster.ask(
@@ -88,7 +91,7 @@ import Vocabulary
 
     @Test func `is the only address of a job that has one`() async throws {
         let cluster = try await MasterCluster(compat: [.ping])
-        let job = try await cluster.make("beat", ["ping": [:]])
+        let job = try await cluster.makeJob("beat", ["ping": [:]])
         #expect(job.text(at: "status.warnings.0")?.contains("every reader can ping") == true)
         #expect(try await cluster.send("GET", "/ping/\(job.text("uid"))/log").status == 200)
         _ = try await put(spec(Self.first), cluster)

@@ -29,11 +29,11 @@ import Vocabulary
         return cli
     }
 
-    /// Starts the job, and has its node leave.
+    /// Starts the job, and has its node give the run back while the Pod goes on.
     private func leavePod(_ cli: TestCLI) async throws -> (TestRuns, Grant) {
         await cli.done("job run a")
         let runs = try await TestRuns(cli.cluster)
-        let run = try #require(try await runs.take().first)
+        let run = try #require(try await runs.claimDue().first)
         try await runs.finish([run], as: .returned)
         return (runs, run)
     }
@@ -70,6 +70,7 @@ import Vocabulary
         for line in ["status", "why a", "run show a"] {
             #expect(await cli.rota(line).output.contains("its Pod goes on"), "\(line)")
         }
+        // Another node adopts the Pod under a new, later run id.
         let next = RunID("7" + first.run.text.dropFirst())
         _ = try await cli.cluster.store.applyFlowOrder(
             .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
@@ -80,6 +81,7 @@ import Vocabulary
         try await cli.cluster.end()
     }
 
+    /// `seconds` is how long ago the first kill was ordered.
     @Test(arguments: [(0, RunState.open), (31, .lost)])
     func `gives such a Pod up at a second kill`(seconds: Int, state: RunState) async throws {
         let cli = try await cli(importing: "--cluster prod")
@@ -95,6 +97,7 @@ import Vocabulary
         try await cli.cluster.end()
     }
 
+    /// `seconds` is how long the Pod has been unwatched, and `count` the number of incidents.
     @Test(arguments: [(5, 0), (61, 1)])
     func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
         let cli = try await cli(importing: "--cluster prod")

@@ -16,11 +16,15 @@ import Vocabulary
 
 /// Guards against two answers to the question of what is wrong.
 @Suite struct `The unified list of problems` {
+    /// After this many checks without a working node, `NodeWatch` reports an outage.
+    private let checksUntilOutage = 15
+
     private func store(_ incident: Incident, _ cli: TestCLI) async throws {
         let key = MessageKeys.incidents + incident.id
         try await Ledger(cli.cluster.store).post([.put(key, JSON.bytes(incident.value))])
     }
 
+    /// The listed incidents, each as its kind and its subject.
     private func kinds(_ cli: TestCLI, _ options: String = "") async -> [String] {
         await cli.done("incident list -o json \(options)").document.items("items")
             .map { $0.text("kind") + " " + $0.text("subject") }.sorted()
@@ -28,8 +32,8 @@ import Vocabulary
 
     @Test func `shows a failure without policy or notifier, and who acknowledged`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("etl")
-            try await cli.runs(1, of: "etl", ending: .failed)
+            try await cli.cluster.makeJob("etl")
+            try await cli.makeRuns(1, of: "etl", ending: .failed)
             #expect(await kinds(cli) == ["failed etl"])
             await cli.done("incident ack etl")
             #expect(await cli.done("status").output.contains(/– etl .* \(acknowledged by \S+\)/))
@@ -53,11 +57,11 @@ import Vocabulary
 
     @Test func `has no failure that another attempt follows`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make(
+            try await cli.cluster.makeJob(
                 "etl",
                 ["shell": "false", "schedule": "@daily", "retries": 1]
             )
-            try await cli.runs(1, of: "etl", ending: .failed)
+            try await cli.makeRuns(1, of: "etl", ending: .failed)
             #expect(await !kinds(cli).contains("failed etl"))
             await cli.done("job cancel etl")
             #expect(await kinds(cli) == ["failed etl"])
@@ -67,11 +71,11 @@ import Vocabulary
     @Test func `omits a recovered or deleted job before the notifier has noticed`() async throws {
         try await TestCLI.with { cli in
             for name in ["mended", "deleted", "still"] {
-                try await cli.cluster.make(name)
-                try await cli.incident(.failed, of: name, since: Instant(unixSeconds: 1_000))
+                try await cli.cluster.makeJob(name)
+                try await cli.openIncident(.failed, of: name, since: Instant(unixSeconds: 1_000))
             }
-            try await cli.runs(1, of: "mended", ending: .succeeded)
-            try await cli.runs(1, of: "still", ending: .killed)
+            try await cli.makeRuns(1, of: "mended", ending: .succeeded)
+            try await cli.makeRuns(1, of: "still", ending: .killed)
             await cli.done("job rm deleted --yes")
             #expect(await kinds(cli) == ["failed still"])
         }
@@ -79,9 +83,13 @@ import Vocabulary
 
     @Test func `shows a job once, under its most important problem`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("etl")
+            try await cli.cluster.makeJob("etl")
             for kind in [Incident.Kind.late, .failed, .tooLong] {
-                try await cli.incident(kind, of: "etl", since: cli.cluster.master.context.clock.now)
+                try await cli.openIncident(
+                    kind,
+                    of: "etl",
+                    since: cli.cluster.master.context.clock.now
+                )
             }
             let status = await cli.done("status").output
             #expect(
@@ -95,6 +103,7 @@ import Vocabulary
             )
             #expect(await cli.done("incident list --filter kind:late").output.contains("etl"))
 
+            // The row begins with the id of the incident.
             await cli.done("incident ack \(try #require(rows.first).prefix(14))")
             #expect(await cli.done("status").output.contains(/! etl .*\(also late, failed\)/))
         }
@@ -102,7 +111,7 @@ import Vocabulary
 
     @Test func `links a problem to the incident that caused it`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("etl")
+            try await cli.cluster.makeJob("etl")
             let now = cli.cluster.master.context.clock.now
             let node = Incident(.init(.nodeDown, "n9", in: "default"), since: now, reason: "")
             var lost = Incident(.init(.lost, "etl", in: "default"), since: now, reason: "")
@@ -114,8 +123,8 @@ import Vocabulary
 
     @Test func `has an approval that waits`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("gate", ["approval": [:], "schedule": "@daily"])
-            let run = try await cli.runs(1, of: "gate", ending: nil)[0]
+            try await cli.cluster.makeJob("gate", ["approval": [:], "schedule": "@daily"])
+            let run = try await cli.makeRuns(1, of: "gate", ending: nil)[0]
             #expect(await cli.done("status").output.contains("rota run approve \(run)"))
         }
     }
@@ -162,7 +171,7 @@ import Vocabulary
         try await TestCLI.with { cli in
             let watch = cli.cluster.master.context.nodeWatch
             #expect(await kinds(cli) == [])
-            for _ in 0..<15 { watch.record([], at: .epoch) }
+            for _ in 0..<checksUntilOutage { watch.record([], at: .epoch) }
             #expect(await cli.done("status").output.contains("no node is alive"))
             let shown = await cli.done("incident list -o json").document.items("items")
             #expect(shown.map { $0["since"]?.instant } == [watch.outageStart])
@@ -176,10 +185,13 @@ import Vocabulary
                 address: PeerAddress(""),
                 version: standing
             )
+            // The outage ends, and a new one begins, which nobody has acknowledged.
             watch.record([node], at: .epoch)
-            for _ in 0..<15 { watch.record([], at: Instant(unixSeconds: 4_000_000_000)) }
+            for _ in 0..<checksUntilOutage {
+                watch.record([], at: Instant(unixSeconds: 4_000_000_000))
+            }
             #expect(await !cli.done("status").output.contains("acknowledged by"))
-            // Another master has seen it begin at another time.
+            // The id does not depend on the start, which masters may see at different times.
             let later = await cli.done("incident list -o json").document.items("items")
             #expect(later.map { $0["id"] } == shown.map { $0["id"] })
         }
@@ -187,12 +199,14 @@ import Vocabulary
 
     @Test func `reports that no runner responds, without needing a notifier`() async throws {
         try await TestCLI.with { cli in
-            let node = try await cli.cluster.open("n1")
+            let node = try await cli.cluster.openMember("n1")
             await node.join()
             await node.gossip.setFlags(.runnerUnresponsive)
             try await requireEventually { await kinds(cli) == ["runner-silent n1"] }
             let parts = cli.cluster.master.context
-            for _ in 0..<15 { parts.nodeWatch.record(parts.gossip.members, at: .epoch) }
+            for _ in 0..<checksUntilOutage {
+                parts.nodeWatch.record(parts.gossip.members, at: .epoch)
+            }
             #expect(await cli.done("status").output.contains("no job can start: no node's runner"))
             await node.gossip.leave()
         }
@@ -200,7 +214,9 @@ import Vocabulary
 
     @Test func `reports a store problem once every node has lost its session`() async throws {
         try await TestCLI.with { cli in
-            let nodes = [try await cli.cluster.open("n1"), try await cli.cluster.open("n2")]
+            let nodes = [
+                try await cli.cluster.openMember("n1"), try await cli.cluster.openMember("n2"),
+            ]
             for node in nodes { await node.join() }
             for (node, listed) in zip(nodes, ["session-lost n1", "store-trouble store"]) {
                 await node.gossip.setFlags(.sessionLost)
@@ -212,7 +228,7 @@ import Vocabulary
 
     @Test func `reports that every node is drained`() async throws {
         try await TestCLI.with { cli in
-            let node = try await cli.cluster.open("n1")
+            let node = try await cli.cluster.openMember("n1")
             await node.join()
             await node.gossip.setFlags(.draining)
             try await requireEventually {
@@ -224,7 +240,7 @@ import Vocabulary
 
     @Test func `has a node whose ends are late`() async throws {
         try await TestCLI.with { cli in
-            let node = try await cli.cluster.open("n1")
+            let node = try await cli.cluster.openMember("n1")
             await node.join()
             await node.gossip.setFlags(.resultsDelayed)
             try await requireEventually { await kinds(cli).contains("ends-late n1") }
@@ -274,7 +290,7 @@ import Vocabulary
 
     @Test func `cannot be cleared by starting a ping job manually`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("nas", ["ping": ["period": "1h"]])
+            try await cli.cluster.makeJob("nas", ["ping": ["period": "1h"]])
             let outcome = await cli.rota("job run nas")
             #expect(
                 outcome.code == .conflict && outcome.errors.contains("cannot be started manually")

@@ -11,7 +11,7 @@ import Vocabulary
 struct `A submitted object` {
     @Test func `is refused with a pointer if it could not be read back`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let reason = String(repeating: "x", count: 1_100)
         let refused = try await cluster.ask("POST", "/v1/jobs/a:pause", ["reason": .string(reason)])
         #expect(refused.status == 422)
@@ -32,8 +32,12 @@ struct `A submitted object` {
         #expect(StoredBodyCheck.errors(in: Array(body.utf8), of: kind).map(\.pointer) == [place])
     }
 
-    /// As an older release has left it, or a newer one writes it.
-    private func spoil(_ cluster: MasterCluster, _ name: String, _ body: String) async throws {
+    /// Stores a job's body without validation, as an older or a newer release might have.
+    private func storeUnchecked(
+        _ cluster: MasterCluster,
+        _ name: String,
+        _ body: String
+    ) async throws {
         let spec = JobSpec(task: .shell(ShellTask(command: "true")))
         let edit = ObjectEdit(
             key: ObjectKey(tenant: "default", kind: .job, name: name),
@@ -47,13 +51,13 @@ struct `A submitted object` {
 
     @Test func `that is unreadable once stored affects no other object`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("sound")
+        try await cluster.makeJob("sound")
         let reason = String(repeating: "x", count: 1_100)
         let long = #"{"pause":{"reason":"\#(reason)","since":"2026-01-01T00:00:00Z"},"#
         for name in ["long", "gone"] {
-            try await spoil(cluster, name, long + #""spec":{"shell":"echo old"}}"#)
+            try await storeUnchecked(cluster, name, long + #""spec":{"shell":"echo old"}}"#)
         }
-        try await spoil(cluster, "newer", #"{"spec":{"shell":"true","later":[1]}}"#)
+        try await storeUnchecked(cluster, "newer", #"{"spec":{"shell":"true","later":[1]}}"#)
         let items = try await cluster.ask("GET", "/v1/jobs").document["items"]?.array ?? []
         #expect(items.map { $0["name"] } == ["gone", "long", "newer", "sound"])
         #expect(items.map { $0["unreadable"] != nil } == [true, true, true, false])
@@ -90,7 +94,7 @@ struct `A submitted object` {
 
     @Test func `under an older rule for names can be read, changed and deleted`() async throws {
         let cluster = try await MasterCluster()
-        try await spoil(cluster, "a/../keep", #"{"spec":{"shell":"true"}}"#)
+        try await storeUnchecked(cluster, "a/../keep", #"{"spec":{"shell":"true"}}"#)
         let (path, any) = ("/v1/jobs/a%2F..%2Fkeep", ["If-Match": "*"])
         let spec: Value = ["spec": ["shell": "false"]]
         #expect(try await cluster.ask("PUT", path, spec, headers: any).status == 200)

@@ -8,7 +8,7 @@ import Vocabulary
 struct `A master's reasons` {
     @Test func `appear as a code and values next to an error's message`() async throws {
         let cluster = try await MasterCluster()
-        _ = try await cluster.make("report")
+        _ = try await cluster.makeJob("report")
         let refusal = try await cluster.ask("GET", "/v1/jobs/reprot").document
         #expect(refusal["detail"] == "There is no job reprot in tenant default.")
         #expect(refusal["code"] == "no-such-object")
@@ -36,10 +36,10 @@ struct `A master's reasons` {
 
     @Test func `appear as codes in a job's status and its verdict`() async throws {
         let cluster = try await MasterCluster()
-        let job = try await cluster.make("beat", ["ping": ["period": "1h"]])
+        let job = try await cluster.makeJob("beat", ["ping": ["period": "1h"]])
         #expect(job["status"]?["words_coded"]?["values"] == ["period": "1h"])
         #expect(job.text(at: "status.warnings_coded.0.code") == "ping-without-uuid")
-        _ = try await cluster.make("daily", ["shell": "true", "schedule": "0 3 * * *"])
+        _ = try await cluster.makeJob("daily", ["shell": "true", "schedule": "0 3 * * *"])
         let why = try await cluster.ask("GET", "/v1/jobs/daily/why?at=2020-01-01T03:00:00Z")
             .document
         #expect(why.items("text_coded").map { $0.text("topic") } == ["due", "not-run", "next"])
@@ -52,7 +52,7 @@ struct `A master's reasons` {
     @Test func `appear as codes in the list of problems`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let job = try await cluster.make("nightly")
+        let job = try await cluster.makeJob("nightly")
         try await runs.finish(try await runs.start(job), as: .failed)
         let list = try await cluster.ask("GET", "/v1/attention").document
         let item = try #require(list.items("items").first { $0["kind"] == "failing" })

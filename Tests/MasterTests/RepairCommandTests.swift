@@ -20,20 +20,20 @@ struct ChainCLI {
     {
         try await TestCLI.with(store) { cli in
             await cli.done("job add extract --schedule '0 2 * * *' --shell true")
-            try await cli.cluster.put("load", ["after": "extract", "shell": "true"])
-            try await cli.cluster.put("report", ["after": "load", "shell": "true"])
+            try await cli.cluster.putJob("load", ["after": "extract", "shell": "true"])
+            try await cli.cluster.putJob("report", ["after": "load", "shell": "true"])
             try await work(
                 Self(cli: cli, runs: try await TestRuns(cli.cluster, boot: BootIdentity.current))
             )
         }
     }
 
-    /// Claims what is due and ends it, once for each of `states`; answers the runs' ids.
+    /// For each of `states`, claims the one start that is due and ends it so; returns the run ids.
     @discardableResult
-    func pass(_ states: RunState...) async throws -> [String] {
+    func runNext(_ states: RunState...) async throws -> [String] {
         var ids: [String] = []
         for state in states {
-            let grants = try await runs.take()
+            let grants = try await runs.claimDue()
             try #require(grants.count == 1)
             try await runs.finish(grants, as: state)
             ids.append(grants[0].run.text)
@@ -44,13 +44,13 @@ struct ChainCLI {
     /// The jobs whose starts wait.
     func waiting() async -> [String] {
         let starts = await cli.done("run list --state waiting -o json").document
-        return starts.each("job").compactMap(\.string)
+        return starts.column("job").compactMap(\.string)
     }
 }
 
 extension MasterCluster {
     /// Makes or replaces a job.
-    func put(_ name: String, _ spec: Value) async throws {
+    func putJob(_ name: String, _ spec: Value) async throws {
         let items: Value = ["items": [["name": .string(name), "spec": spec]]]
         let answer = try await ask("POST", "/v1/apply", items)
         #expect(answer.status == 200, "\(answer.document)")
@@ -61,11 +61,11 @@ extension MasterCluster {
     @Test func `keeps the instant and the parameters of a job without a chain`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
-            try await cli.cluster.put("close", ["shell": "true", "parameters": ["day": [:]]])
+            try await cli.cluster.putJob("close", ["shell": "true", "parameters": ["day": [:]]])
             await cli.done("job run close -p day=monday")
-            let first = try await chain.pass(.failed)[0]
+            let first = try await chain.runNext(.failed)[0]
             await cli.done("run retry close")
-            let second = try await chain.pass(.succeeded)[0]
+            let second = try await chain.runNext(.succeeded)[0]
             let before = await cli.done("run show \(first) -o json").document
             let after = await cli.done("run show \(second) -o json").document
             #expect(after["instant"] == before["instant"] && after["attempt"] == 2)
@@ -77,11 +77,11 @@ extension MasterCluster {
     @Test func `shows a job that the retry did not reach as not run`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
-            try await cli.cluster.put("report", ["after": ["load": "failed"], "shell": "true"])
+            try await cli.cluster.putJob("report", ["after": ["load": "failed"], "shell": "true"])
             await cli.done("job run extract")
-            try await chain.pass(.succeeded, .failed, .succeeded)
+            try await chain.runNext(.succeeded, .failed, .succeeded)
             await cli.done("run retry load")
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             let last = await cli.done("run tree load").output.split(separator: "\n").last ?? ""
             #expect(last.contains("not-run") && last.contains("before the chain was retried"))
         }
@@ -91,7 +91,7 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             let cli = chain.cli
             await cli.done("job run extract")
-            try await chain.pass(.succeeded, .succeeded, .succeeded)
+            try await chain.runNext(.succeeded, .succeeded, .succeeded)
             #expect(await cli.rota("run retry load").errors.contains("--again"))
             #expect(await cli.rota("run retry load --again --graph").code == .usage)
             let plan = await cli.done("run retry load --again --plan -o json").document
@@ -100,7 +100,7 @@ extension MasterCluster {
             #expect(await chain.waiting() == [])
             await cli.done("run retry load --again")
             #expect(await chain.waiting() == ["load"])
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             #expect(await chain.waiting() == ["report"])
         }
     }
@@ -111,7 +111,7 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             let cli = chain.cli
             await cli.done("job run extract")
-            let failed = try await chain.pass(.succeeded, .failed)[1]
+            let failed = try await chain.runNext(.succeeded, .failed)[1]
             #expect(await cli.rota("run mark load failed").code == .usage)
             #expect(await cli.rota("run mark load succeeded --set Rows=1").code != .done)
             #expect(await chain.waiting() == [])
@@ -132,9 +132,15 @@ extension MasterCluster {
             let cli = chain.cli
             await cli.done("job set extract serial=true")
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
-            let run = try await chain.pass(.succeeded, .failed, .succeeded, .succeeded, .succeeded)[
-                1
-            ]
+            // On the first day `load` fails, and on the second day all three jobs succeed.
+            let runs = try await chain.runNext(
+                .succeeded,
+                .failed,
+                .succeeded,
+                .succeeded,
+                .succeeded
+            )
+            let run = runs[1]
             let refusal = await cli.rota("run mark \(run) succeeded --utc").errors
             #expect(
                 refusal.contains(
@@ -150,9 +156,9 @@ extension MasterCluster {
     @Test func `gives no approval`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
-            try await cli.cluster.put("load", ["after": "extract", "approval": [:]])
+            try await cli.cluster.putJob("load", ["after": "extract", "approval": [:]])
             await cli.done("job run extract")
-            try await chain.pass(.succeeded, .failed)
+            try await chain.runNext(.succeeded, .failed)
             #expect(await cli.rota("run mark load succeeded").code != .done)
             #expect(await chain.waiting() == [])
         }
@@ -166,15 +172,15 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             let cli = chain.cli
             let id = await cli.done(line).document.text("id")
-            try await chain.pass(.succeeded, .failed, .succeeded)
+            try await chain.runNext(.succeeded, .failed, .succeeded)
             func states() async -> [Value] {
-                await cli.done("backfill show \(id) -o json").document.each("state")
+                await cli.done("backfill show \(id) -o json").document.column("state")
             }
             #expect(await states() == ["failed", "running", "waiting"])
             #expect(await cli.done("backfill list").output.contains("0 of 3 succeeded, 1 failed"))
             #expect(await cli.rota("backfill cancel \(id)").code == .refused)
             await cli.done("backfill cancel \(id) --yes")
-            try await chain.pass(.succeeded, .succeeded)
+            try await chain.runNext(.succeeded, .succeeded)
             #expect(await chain.waiting() == [])
             #expect(await states().prefix(2) == ["failed", "succeeded"])
             let end = await cli.rota("backfill show \(id) --wait")
@@ -186,7 +192,8 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             await chain.cli.done("job backfill extract --from 2020-01-01 --to 2021-06-01 --yes")
             let all = await chain.cli.done("backfill list -o json").document
-            #expect(all.each("instants") == [517])
+            // The 366 days of 2020, and 151 from January to May 2021.
+            #expect(all.column("instants") == [517])
         }
     }
 
@@ -194,8 +201,11 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             let cli = chain.cli
             await cli.done(line)
-            try await cli.cluster.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
-            try await chain.pass(.succeeded)
+            try await cli.cluster.putJob(
+                "alarm",
+                ["after": ["extract": "failed"], "shell": "true"]
+            )
+            try await chain.runNext(.succeeded)
             let why = await cli.done("why alarm --at 2020-01-01T02:00:00Z").output
             #expect(why.contains("this job requires failed") && !why.contains("edited"), "\(why)")
         }
@@ -203,12 +213,12 @@ extension MasterCluster {
 
     @Test func `let instants run side by side only if they are told to`() async throws {
         try await ChainCLI.with { chain in
-            try await chain.cli.cluster.put(
+            try await chain.cli.cluster.putJob(
                 "extract",
                 ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
             )
             #expect(await chain.cli.done(line + " --parallel").document["serial"] == false)
-            for _ in 1...3 { #expect(try await chain.runs.take().count == 1) }
+            for _ in 1...3 { #expect(try await chain.runs.claimDue().count == 1) }
         }
     }
 }
@@ -219,13 +229,13 @@ extension MasterCluster {
             let cli = chain.cli
             await cli.done("job pause load")
             await cli.done("job run extract")
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             #expect(await cli.done("job resume load").errors.contains("resume load --continue"))
             let why = await cli.done("why load").output
             #expect(why.contains("--continue") && !why.contains("until"), "\(why)")
             #expect(await chain.waiting() == [])
             await cli.done("job resume load --continue")
-            try await chain.pass(.succeeded, .succeeded)
+            try await chain.runNext(.succeeded, .succeeded)
             #expect(await cli.done("job resume load").errors.contains("interrupted") == false)
             #expect(await cli.done("why load").output.contains("--continue") == false)
         }
@@ -236,12 +246,12 @@ extension MasterCluster {
             let cli = chain.cli
             await cli.done("job pause report")
             await cli.done("job run extract")
-            try await chain.pass(.succeeded, .failed)
+            try await chain.runNext(.succeeded, .failed)
             async let waited = cli.rota("run retry load --graph --wait")
             try await requireEventually {
                 try await !cli.cluster.store.dueStarts(perJob: 9).isEmpty
             }
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             #expect(await waited.code == .runFailed)
         }
     }
@@ -250,10 +260,10 @@ extension MasterCluster {
         try await ChainCLI.with { chain in
             let cli = chain.cli
             await cli.done("job run extract")
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             await cli.done("job pause load")
             let starts = await cli.done("run list --state waiting -o json").document
-            #expect(starts.each("waits") == ["for its job's pause to end"])
+            #expect(starts.column("waits") == ["for its job's pause to end"])
             #expect(await cli.done("why load").output.contains("pause to end"))
         }
     }
@@ -278,10 +288,10 @@ extension MasterCluster {
             let backfill = await cli.done(line).document
             #expect(backfill["paused_followers"] == ["report"])
             let id = backfill.text("id")
-            try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
+            try await chain.runNext(.succeeded, .succeeded, .succeeded, .succeeded)
             let cut = await cli.done("backfill show \(id) -o json").document
             #expect(
-                cut.each("state") == ["cut", "cut"] && cut.each("job") == ["report", "report"]
+                cut.column("state") == ["cut", "cut"] && cut.column("job") == ["report", "report"]
             )
             async let resumed = cli.rota("job resume report --continue")
             try await requireEventually {
@@ -291,7 +301,7 @@ extension MasterCluster {
                 try await requireEventually {
                     try await !cli.cluster.store.dueStarts(perJob: 9).isEmpty
                 }
-                try await chain.pass(.succeeded)
+                try await chain.runNext(.succeeded)
             }
             #expect(await resumed.errors.contains("continues for 2 scheduled times"))
         }
@@ -331,7 +341,8 @@ extension MasterCluster {
             await cli.done("job pause extract --from \(start) --for 2h")
             let load = try await cli.cluster.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
                 .document
-            #expect(load.each("starts") == [22], "\(load)")
+            // The pause takes 2 of the day's 24 starts.
+            #expect(load.column("starts") == [22], "\(load)")
         }
     }
 
@@ -349,17 +360,18 @@ extension MasterCluster {
     @Test func `show the shards of a time as one row, and link to the failed one`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
-            try await cli.cluster.put("thumbs", ["shell": "true", "shards": 4])
+            try await cli.cluster.putJob("thumbs", ["shell": "true", "shards": 4])
             await cli.done("job run thumbs")
-            _ = try await chain.runs.take()
-            let parts = try await chain.runs.take().sorted { $0.run < $1.run }
+            // The first claim splits the start into shards, and the second one claims those.
+            _ = try await chain.runs.claimDue()
+            let parts = try await chain.runs.claimDue().sorted { $0.run < $1.run }
             let failed = parts[1].run.text
             try await chain.runs.finish([parts[1]], as: .failed)
             try await chain.runs.finish([parts[0], parts[2], parts[3]], as: .succeeded)
             let rows = await cli.done("run list").output.split(separator: "\n").dropFirst()
             #expect(rows.map { $0.hasPrefix(failed) && $0.hasSuffix("1 of 4 failed") } == [true])
             #expect(await cli.done("run list --parts").output.matches(of: /\d\/4/).count == 4)
-            #expect(await cli.done("run list -o json").document.each("id").count == 4)
+            #expect(await cli.done("run list -o json").document.column("id").count == 4)
             #expect(await cli.done("job list").output.contains("1 of 4 failed"))
             #expect(await cli.done("run show thumbs -o name").output == "run/\(failed)\n")
             #expect(await cli.done("run show \(parts[3].run)").output.contains(failed))
@@ -369,12 +381,12 @@ extension MasterCluster {
     @Test func `show an approval as such, and scripts as running`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
-            try await cli.cluster.put(
+            try await cli.cluster.putJob(
                 "gate",
                 ["approval": ["by": ["ada"]], "description": "Ship?"]
             )
             await cli.done("job run gate")
-            #expect(try await chain.runs.take().count == 1)
+            #expect(try await chain.runs.claimDue().count == 1)
             for line in [
                 "run list", "job list", "run show gate", "run tree gate",
                 "run list --state needs-approval",

@@ -12,12 +12,12 @@ import Vocabulary
 extension ChainCLI {
     fileprivate static let days = "--from 2020-01-01 --to 2020-01-04 --yes -o json"
 
-    /// Makes the daily job `sync`, and runs it for three days before it was made.
+    /// Adds the daily job `sync` with `settings`, and backfills it for three days of 2020.
     fileprivate func backfillSync(_ settings: String) async throws {
         await cli.done("job add sync --schedule '0 6 * * *' --shell true")
         await cli.done("job set sync \(settings)")
         await cli.done("job backfill sync \(Self.days)")
-        try await pass(.succeeded, .succeeded, .succeeded)
+        try await runNext(.succeeded, .succeeded, .succeeded)
     }
 }
 
@@ -47,7 +47,7 @@ extension ChainCLI {
             await chain.cli.done("job set sync keep.runs=1")
             _ = try await chain.cli.cluster.store.prune(StoreRetention())
             await chain.cli.done("job set sync keep.runs=50")
-            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
+            #expect(await chain.cli.done(line).document.column("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
@@ -61,10 +61,10 @@ extension ChainCLI {
             for start in try await store.pendingStarts(.tenant(nil), limit: 9).pendingStarts {
                 _ = try await store.cancel(start.id, of: start.key.job, by: "ann")
             }
-            // What an acceptance leaves behind; a real one would end the master too.
+            // This is the record of accepting a restored store, which would also stop the master.
             let note = HistoryAcceptance(ofEpoch: 1, at: chain.cli.cluster.master.context.clock.now)
             try await store.post([.put(HistoryAcceptance.key, note.bytes)])
-            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
+            #expect(await chain.cli.done(line).document.column("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
@@ -74,7 +74,7 @@ extension ChainCLI {
         try await ChainCLI.with(store) { chain in
             await chain.cli.done("job add sync --schedule '0 6 * * *' --shell true")
             let id = await chain.cli.done(line).document.text("id")
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             await chain.cli.done("backfill cancel \(id) --yes")
             await chain.cli.done("job set sync timeout=20m")
             await chain.cli.done(line)
@@ -89,7 +89,7 @@ extension ChainCLI {
             // With its schedule, so many edits would be refused just after six o'clock.
             await chain.cli.done("job set sync 'schedule=0 0 6 1-3 1 ? 2020,2199'")
             for edit in 1...edits { await chain.cli.done("job set sync jitter=\(edit + 40)m") }
-            #expect(await chain.cli.done(line).document.each("verdict").count == 3)
+            #expect(await chain.cli.done(line).document.column("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
@@ -110,9 +110,9 @@ extension ChainCLI {
     func `says that the end of a precondition is not known`(_ store: TestStore) async throws {
         try await ChainCLI.with(store) { chain in
             let spec: Value = ["schedule": "0 9 * * *", "after": "extract", "shell": "true"]
-            try await chain.cli.cluster.put("pay", spec)
+            try await chain.cli.cluster.putJob("pay", spec)
             await chain.cli.done("job backfill pay \(ChainCLI.days)")
-            #expect(try await chain.runs.take() == [])
+            #expect(try await chain.runs.claimDue() == [])
             let why = await chain.cli.done("why pay --at 2020-01-01T09:00:00Z").output
             #expect(why.contains("no end of extract is known"), "\(why)")
         }
@@ -126,13 +126,13 @@ extension ChainCLI {
             let cli = chain.cli
             await cli.done("job add sync --schedule '0 6 * * *' --shell true")
             await cli.done("job backfill sync --from 2021-05-05 --to 2021-05-06 --yes")
-            try await chain.pass(.failed)
+            try await chain.runNext(.failed)
             await cli.done("job backfill sync --from 2020-01-01 --to 2020-01-02 --yes")
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             let retry = await cli.done("run retry sync --utc")
             #expect((retry.output + retry.errors).contains("2021-05-05"))
             let starts = await cli.done("run list --state waiting -o json").document
-            #expect(starts.each("instant") == ["2021-05-05T06:00:00Z"])
+            #expect(starts.column("instant") == ["2021-05-05T06:00:00Z"])
         }
     }
 
@@ -144,7 +144,7 @@ extension ChainCLI {
             let cli = chain.cli
             await cli.done("job set extract serial=true")
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
-            let runs = try await chain.pass(.succeeded, .failed, .succeeded, .failed)
+            let runs = try await chain.runNext(.succeeded, .failed, .succeeded, .failed)
             // A backup has the runs, and no steps.
             let steps = try await cli.cluster.store.ledger(under: "local/flow/")
             try await cli.cluster.store.post(steps.map { .remove($0.key) })
@@ -169,9 +169,9 @@ extension ChainCLI {
             await cli.done("job set extract serial=true")
             await cli.done("job pause report")
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
-            let runs = try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
+            let runs = try await chain.runNext(.succeeded, .succeeded, .succeeded, .succeeded)
             #expect(await cli.rota("job resume report --continue").code == .conflict)
-            try await chain.pass(.succeeded)
+            try await chain.runNext(.succeeded)
             let advice = await cli.done("job resume report").errors
             #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
             #expect(!advice.contains("--continue"))

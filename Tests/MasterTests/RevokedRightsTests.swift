@@ -117,7 +117,7 @@ struct `Rights at a master` {
 
     @Test func `end a start that waits for its run`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let made = try await token(cluster, ["name": "ci", "role": "operator"])
         let waiting = Task {
             try await cluster.ask("POST", "/v1/jobs/a/runs?wait=10s", token: made.text("token"))
@@ -190,17 +190,17 @@ struct `A new tenant` {
 
     @Test func `can replay nothing of a removed one of its name`() async throws {
         let cluster = try await MasterCluster()
-        let start = try await cluster.make("first").text("rev")
-        let old = try await cluster.make("old", tenant: "shop")
+        let start = try await cluster.makeJob("first").text("rev")
+        let old = try await cluster.makeJob("old", tenant: "shop")
         let runs = try await TestRuns(cluster)
         let grants = try await runs.start(old)
-        // The store still has what comes behind this, so only the removal can refuse it.
+        // The store keeps the events after this position, so only the removal explains a 410.
         let past = try await cluster.store.eventHead()
         try await runs.finish(grants, as: .succeeded)
         _ = try await cluster.ask("DELETE", "/v1/jobs/old?tenant=shop", headers: ["If-Match": "*"])
         #expect(try await cluster.ask("DELETE", "/v1/tenants/shop").status == 200)
         let token = try await cluster.token(tenant: "shop", role: .admin)
-        let now = try await cluster.make("new", tenant: "shop").text("rev")
+        let now = try await cluster.makeJob("new", tenant: "shop").text("rev")
         let events = try await cluster.store.eventHead()
         let statuses = [
             "events?since=\(start)": 410, "jobs?watch=1&since=\(start)": 410,

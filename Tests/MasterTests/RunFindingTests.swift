@@ -12,11 +12,11 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
                 try await cli.save("job", name, plain)
             }
-            _ = try await TestRuns(cli.cluster).start(cli.cluster.make("etl/0", tenant: "shop"))
+            _ = try await TestRuns(cli.cluster).start(cli.cluster.makeJob("etl/0", tenant: "shop"))
             let wanted =
-                try await cli.runs(3, of: "etl/0", ending: .succeeded)
-                + cli.runs(2, of: "etl/1", ending: .failed)
-            for _ in 0..<3 { try await cli.runs(200, of: "other", ending: .succeeded) }
+                try await cli.makeRuns(3, of: "etl/0", ending: .succeeded)
+                + cli.makeRuns(2, of: "etl/1", ending: .failed)
+            for _ in 0..<3 { try await cli.makeRuns(200, of: "other", ending: .succeeded) }
             var found: [Value] = []
             var cursor: String? = ""
             while let place = cursor {
@@ -40,9 +40,10 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     ) async throws {
         try await TestCLI.with(store) { cli in
             try await cli.save("job", "a", plain)
-            _ = try await TestRuns(cli.cluster).start(cli.cluster.make("a", tenant: "shop"))
-            let ids = try await cli.runs(205, of: "a", ending: .failed)
+            _ = try await TestRuns(cli.cluster).start(cli.cluster.makeJob("a", tenant: "shop"))
+            let ids = try await cli.makeRuns(205, of: "a", ending: .failed)
             let page = try await cli.get("runs:search?q=x")
+            // One request searches the newest 200 runs, back to `ids[5]`. No node has their logs.
             #expect(page["searched"] == 200 && page["unread"] == 200)
             #expect(page["next"] == .string(ids[5]) && page["items"] == [])
             let told = await cli.done("run search x").errors
@@ -63,14 +64,15 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     func `uses the previous success, even for a deleted job`(_ store: TestStore) async throws {
         try await TestCLI.with(store) { cli in
             try await cli.save("job", "a", plain)
-            let good = try await cli.runs(2, of: "a", ending: .succeeded)
+            let good = try await cli.makeRuns(2, of: "a", ending: .succeeded)
             for verb in ["pause", "resume"] { await cli.done("job \(verb) a") }
-            let same = try await cli.runs(1, of: "a", ending: .failed)[0]
+            let same = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
             await cli.done("job set a timeout=20m")
-            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
-            try await cli.runs(1, of: "a", ending: .succeeded)
+            let bad = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
+            try await cli.makeRuns(1, of: "a", ending: .succeeded)
             #expect(try await cli.get("runs/\(good[0])/diff")["other"] == .null)
             #expect(try await cli.get("runs/\(same)/diff")["changes"] == [])
+            // The pause and the resume made versions 2 and 3, and the timeout version 4.
             #expect(await cli.done("run diff a \(same)").output.contains("version  3 → 4"))
             await cli.done("job rm a --yes")
             let diff = await cli.done("run diff \(bad) -o json").document
@@ -87,9 +89,9 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     @Test func `finds the last success behind thousands of failures`() async throws {
         try await TestCLI.with { cli in
             try await cli.save("job", "a", plain)
-            let good = try await cli.runs(1, of: "a", ending: .succeeded)[0]
-            for _ in 0..<25 { try await cli.runs(200, of: "a", ending: .failed) }
-            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
+            let good = try await cli.makeRuns(1, of: "a", ending: .succeeded)[0]
+            for _ in 0..<25 { try await cli.makeRuns(200, of: "a", ending: .failed) }
+            let bad = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
             #expect(try await cli.get("runs/\(bad)/diff")["other"]?["id"] == .string(good))
         }
     }
@@ -99,10 +101,10 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             try await cli.save("secret", "db", ["value": "our-value"])
             try await cli.save("job", "bill/a", plain.with(["secrets": ["DB": "secret:db"]]))
             try await cli.save("job", "shop/a", plain)
-            let own = try await cli.runs(2, of: "bill/a", ending: .succeeded)[1]
-            let foreign = try await cli.runs(2, of: "shop/a", ending: .succeeded)[1]
+            let own = try await cli.makeRuns(2, of: "bill/a", ending: .succeeded)[1]
+            let foreign = try await cli.makeRuns(2, of: "shop/a", ending: .succeeded)[1]
             let before = try await cli.get("runs/\(own)/diff")
-            try await cli.cluster.make("a", tenant: "shop")
+            try await cli.cluster.makeJob("a", tenant: "shop")
             try await cli.save("secret", "db", ["value": "their-value"], in: "shop")
             #expect(try await cli.get("runs/\(own)/diff") == before)
             try await cli.save("secret", "db", ["value": "our-new-value"])
@@ -131,7 +133,8 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let node = try await TestRuns(cli.cluster)
             for state in [RunState.succeeded, .failed] {
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/a/runs")
-                for _ in 0..<2 { try await node.finish(node.take(), as: state) }
+                // The first claim splits the start into shards, and the second one claims those.
+                for _ in 0..<2 { try await node.finish(node.claimDue(), as: state) }
             }
             let failed = try await cli.get("runs?state=failed")["items"]?.array ?? []
             #expect(failed.count == 3)
@@ -153,7 +156,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for (count, state) in [(2, RunState.succeeded), (3, .failed)] {
                 try await cli.save("job", "a", ["shell": "true", "shards": .of(count)])
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/a/runs")
-                for _ in 0..<2 { try await node.finish(node.take(), as: state) }
+                for _ in 0..<2 { try await node.finish(node.claimDue(), as: state) }
             }
             var others: [String: String] = [:]
             for run in try await cli.get("runs?state=failed")["items"]?.array ?? [] {
@@ -168,8 +171,8 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     func `is refused for a manual mark, which stats ignore too`(_ store: TestStore) async throws {
         try await TestCLI.with(store) { cli in
             try await cli.save("job", "a", plain)
-            try await cli.runs(1, of: "a", ending: .succeeded)
-            try await cli.runs(1, of: "a", ending: .failed)
+            try await cli.makeRuns(1, of: "a", ending: .succeeded)
+            try await cli.makeRuns(1, of: "a", ending: .failed)
             await cli.done("run mark a succeeded")
             #expect(await cli.rota("run diff a").code != .done)
             #expect(await cli.done("job stats a").output.contains("2, of which 1 failed"))
@@ -183,14 +186,14 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         try await TestCLI.with(store) { cli in
             let uuid = "5f0c9a7e-3b1d-4c62-a8e0-7d915b34c6f2"
             try await cli.save("job", "a", ["ping": ["period": "1d", "uuid": .string(uuid)]])
-            try await cli.runs(1, of: "a", ending: .succeeded)
+            try await cli.makeRuns(1, of: "a", ending: .succeeded)
             try await cli.save("job", "a", plain)
-            let bad = try await cli.runs(1, of: "a", ending: .failed)[0]
+            let bad = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
             let text = await cli.done("run diff a").output
             #expect(text.contains("ping") && !text.contains(uuid.prefix(8)))
             for (name, tenant, status) in [("b", "default", 400), ("a", "shop", 404)] {
                 let other = try await TestRuns(cli.cluster).start(
-                    cli.cluster.make(name, tenant: tenant)
+                    cli.cluster.makeJob(name, tenant: tenant)
                 )
                 #expect(
                     try await cli.cluster.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
@@ -210,8 +213,8 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for line in ["pause a", "resume a", "set a timeout=20m"] {
                 await cli.done("job " + line)
             }
-            try await cli.runs(2, of: "a", ending: .succeeded)
-            try await cli.runs(1, of: "a", ending: .failed)
+            try await cli.makeRuns(2, of: "a", ending: .succeeded)
+            try await cli.makeRuns(1, of: "a", ending: .failed)
             let stats = await cli.done("job stats a --days 90 -o json").document
             let days = stats.column("day", of: "days").compactMap(\.string)
             #expect(Set(days).count == 90 && days == days.sorted())

@@ -23,7 +23,10 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
 }
 
 @Suite struct `The durations of a job` {
-    /// One run a day, in `stretches` of so many days and milliseconds; edits make versions from 2.
+    /// The trend of a job with one run a day, as "PERCENT since VERSION".
+    ///
+    /// A stretch is a number of days and the duration of their runs in milliseconds. The edits on
+    /// `days` make the versions 2, 3 and so on.
     private func trend(_ stretches: [(Int, Int64)], editedOn days: [Int] = []) -> String {
         let times = stretches.flatMap { repeatElement($1, count: $0) }
         let history = DurationHistory(
@@ -63,6 +66,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         let others = [mark, run(.failed, on: 51)]
         #expect(DurationHistory(runs: others).usual == nil)
         let good = (1...30).map { run(.succeeded, on: $0, seconds: $0) }
+        // The last ten took 21 to 30 seconds, and the upper of the middle two counts.
         #expect(DurationHistory(runs: others + good.reversed()).usual == 26_000)
     }
 
@@ -139,6 +143,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
 @Suite struct `A log search` {
     @Test func `leaves the runs after a full page for the next page`() {
         var tally = SearchTally(limit: 2)
+        // The number of matching lines of each run; `nil` stands for an unreadable log.
         for (number, count) in [1, nil, 0, 4, nil, 1].enumerated() {
             tally.add(
                 run(.failed, on: number),

@@ -11,7 +11,7 @@ struct `A list of a job's runs` {
     @Test func `is there for as long as the runs are, also when the job is deleted`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let grants = try await runs.start(try await cluster.make("gone"))
+        let grants = try await runs.start(try await cluster.makeJob("gone"))
         try await runs.finish(grants, as: .failed)
         let delete = try await cluster.ask("DELETE", "/v1/jobs/gone", headers: ["If-Match": "*"])
         #expect(delete.status == 200)
@@ -27,7 +27,7 @@ struct `A list of a job's runs` {
     @Test func `says at its end by which setting older ones are gone`() async throws {
         let cluster = try await MasterCluster()
         let runs = try await TestRuns(cluster)
-        let job = try await cluster.make(
+        let job = try await cluster.makeJob(
             "often",
             ["shell": "true", "overlap": "allow(9)", "keep": ["runs": 3]]
         )

@@ -25,32 +25,40 @@ import Vocabulary
 
     @Test func `stores what it reads as a secret's file would be read`() async throws {
         try await TestCLI.with { cli in
-            let most = String(repeating: "\u{1}", count: SecretSpec.valueBytes)
+            let longest = String(repeating: "\u{1}", count: SecretSpec.valueBytes)
             for (input, stored) in [
                 ("a\n", "a"), ("\u{FEFF}b\r\n", "b"), (" c\n\nd\n\n", " c\n\nd\n"), ("007", "007"),
-                ("sealed:hidden", "sealed:hidden"), ("密码", "密码"), (most + "\n", most),
+                ("sealed:hidden", "sealed:hidden"), ("密码", "密码"), (longest + "\n", longest),
             ] {
                 #expect(await rota("secret set db", given: Array(input.utf8), cli).code == .done)
                 #expect(await value(cli) == stored)
             }
+            // Nothing, a lone newline, UTF-16, a NUL byte, and one byte too many.
             for input: [UInt8] in [
-                [], [10], [0xFF, 0xFE, 97, 0], [97, 0], Array((most + "x").utf8),
+                [], [10], [0xFF, 0xFE, 97, 0], [97, 0], Array((longest + "x").utf8),
             ] {
                 let outcome = await rota("secret set db", given: input, cli)
                 #expect(outcome.code == .failed && outcome.errors.contains("nothing was stored"))
-                #expect(await value(cli) == most)
+                #expect(await value(cli) == longest)
             }
         }
     }
 
     @Test func `changes value and description, each without the other`() async throws {
         try await TestCLI.with { cli in
-            #expect(await rota("secret add db description=Shop", given: [97], cli).code == .done)
-            #expect(await rota("secret add db", given: [98], cli).code == .conflict)
-            let described = await rota("secret set db description=Bank -q", given: [98], cli)
+            #expect(
+                await rota("secret add db description=Shop", given: Array("a".utf8), cli).code
+                    == .done
+            )
+            #expect(await rota("secret add db", given: Array("b".utf8), cli).code == .conflict)
+            let described = await rota(
+                "secret set db description=Bank -q",
+                given: Array("b".utf8),
+                cli
+            )
             #expect(described.code == .done && described.errors.contains("value was not changed"))
             #expect(await value(cli) == "a")
-            let set = await rota("secret set db -o json", given: [99], cli).document
+            let set = await rota("secret set db -o json", given: Array("c".utf8), cli).document
             #expect(set["spec"] == ["description": "Bank"])
             #expect(set["status"]?["value_set"] != nil)
             #expect(await value(cli) == "c")
@@ -63,7 +71,7 @@ import Vocabulary
     ])
     func `takes no value from the command line, and does not repeat it`(line: String) async throws {
         try await TestCLI.with { cli in
-            let outcome = await rota("secret \(line)", given: [97], cli)
+            let outcome = await rota("secret \(line)", given: Array("a".utf8), cli)
             #expect(outcome.code == .usage && !outcome.errors.contains("hunter2"))
             #expect(await value(cli) == nil)
         }
@@ -124,6 +132,7 @@ import Vocabulary
                 in: LedgerRange(under: "local/request/"),
                 limit: 9
             )
+            // The same body leaves a different record under each of the two keys.
             #expect(Set(kept.map(\.value)).count == 2)
         }
     }

@@ -41,7 +41,11 @@ struct `A master's per-caller limits` {
         var master = try await SmallMaster()
         var paths: [String: [String]] = [:]
         for (tenant, uuid) in Self.uuids {
-            try await master.cluster.make("beat", ["ping": ["uuid": .string(uuid)]], tenant: tenant)
+            try await master.cluster.makeJob(
+                "beat",
+                ["ping": ["uuid": .string(uuid)]],
+                tenant: tenant
+            )
             let key = try await master.cluster.token(tenant: tenant, role: .operator)
             paths[tenant] = ["/compat/dkron/\(key)/v1/jobs", "/ping/\(key)/beat", "/ping/\(uuid)"]
         }
@@ -62,7 +66,7 @@ struct `A master's per-caller limits` {
     @Test func `refuse a flood of one job's pings, and take those of the next`() async throws {
         var master = try await SmallMaster()
         for (name, uuid) in Self.uuids {
-            try await master.cluster.make(name, ["ping": ["uuid": .string(uuid)]], tenant: "lab")
+            try await master.cluster.makeJob(name, ["ping": ["uuid": .string(uuid)]], tenant: "lab")
         }
         master.useUpShare(of: .pings(job: ObjectKey(tenant: "lab", kind: .job, name: "shop")))
         for (name, uuid) in Self.uuids {

@@ -55,7 +55,11 @@ struct `Signing in` {
         }
         try await requireEventually { try await Browser(cluster).signIn("ada").status == 303 }
         #expect(
-            Set(try await cluster.ask("GET", "/v1/audit?action=session.refuse").document.each("by"))
+            Set(
+                try await cluster.ask("GET", "/v1/audit?action=session.refuse").document.column(
+                    "by"
+                )
+            )
                 == ["ada", "(unknown)"]
         )
         try await cluster.end()
@@ -63,9 +67,10 @@ struct `Signing in` {
 
     @Test func `lets no other site act by the cookie`() async throws {
         let cluster = try await MasterCluster()
-        try await cluster.make("a")
+        try await cluster.makeJob("a")
         let browser = try await Browser(cluster, as: ["name": "ada", "role": "operator"])
         let own = browser.headers["Origin"]
+        // The headers Sec-Fetch-Site and Origin, and the expected status.
         let cases: [(String?, String?, Int)] = [
             ("cross-site", "https://evil.example", 403), ("same-site", "http://127.0.0.1:1", 403),
             (nil, "https://evil.example", 403), (nil, "null", 403), (nil, nil, 403),
@@ -83,14 +88,15 @@ struct `Signing in` {
 
     @Test func `ends with its session, password or user`() async throws {
         let cluster = try await MasterCluster()
-        let (cli, phone) = (try await Browser(cluster, as: ["name": "ada"]), Browser(cluster))
+        let (laptop, phone) = (try await Browser(cluster, as: ["name": "ada"]), Browser(cluster))
         func statuses() async throws -> [Int] {
-            try await [cli.send("GET", "/v1/jobs").status, phone.send("GET", "/v1/jobs").status]
+            try await [laptop.send("GET", "/v1/jobs").status, phone.send("GET", "/v1/jobs").status]
         }
         _ = try await phone.signIn("ada")
         #expect(try await statuses() == [200, 200])
-        let id = try await cli.send("GET", "/v1/sessions").document.each("id").last?.string ?? ""
-        _ = try await cli.send("DELETE", "/v1/sessions/\(id)")
+        let id =
+            try await laptop.send("GET", "/v1/sessions").document.column("id").last?.string ?? ""
+        _ = try await laptop.send("DELETE", "/v1/sessions/\(id)")
         #expect(try await statuses() == [200, 401])
         _ = try await phone.signIn("ada")
         for (old, status) in [("guessed", 422), (Browser.password, 204)] {
@@ -122,11 +128,13 @@ struct `Signing in` {
         try await requireEventually {
             try await cluster.ask("GET", "/v1/whoami", token: made.text("token")).status == 401
         }
-        try await cluster.make("secret")
+        try await cluster.makeJob("secret")
         #expect(try await !feed.value.text.contains("secret"))
         #expect(try await browser.send("GET", "/v1/whoami").status == 401)
         #expect(
-            try await cluster.ask("GET", "/v1/tokens").document.each("last_used").first?["address"]
+            try await cluster.ask("GET", "/v1/tokens").document.column("last_used").first?[
+                "address"
+            ]
                 == "127.0.0.1"
         )
         try await cluster.end()

@@ -24,7 +24,7 @@ struct `Single sign-on` {
         return browser
     }
 
-    private func who(_ browser: Browser) async throws -> Value {
+    private func whoami(_ browser: Browser) async throws -> Value {
         try await browser.send("GET", "/v1/whoami").document
     }
 
@@ -52,20 +52,20 @@ struct `Single sign-on` {
     @Test func `finds an account by its subject, whatever name comes`() async throws {
         let cluster = try await provider.cluster()
         let first = try await browser(cluster, ["preferred_username": "ada", "groups": ["it"]])
-        #expect(try await who(first)["cluster_role"] == "admin")
+        #expect(try await whoami(first)["cluster_role"] == "admin")
         let second = try await browser(
             cluster,
             ["preferred_username": "lovelace", "groups": ["ops"]]
         )
         for browser in [first, second] {
-            let caller = try await who(browser)
+            let caller = try await whoami(browser)
             #expect(caller["name"] == "ada" && caller["cluster_role"] == .null)
             #expect(caller["roles"] == ["shop": "operator"])
         }
-        #expect(try await users(cluster).each("name") == ["ada"])
+        #expect(try await users(cluster).column("name") == ["ada"])
         let last = try await provider.signIn(Browser(cluster), ["preferred_username": "king"])
         #expect(last.status == 403)
-        #expect(try await who(first)["roles"] == [:])
+        #expect(try await whoami(first)["roles"] == [:])
         try await cluster.end()
     }
 
@@ -73,9 +73,9 @@ struct `Single sign-on` {
         let cluster = try await provider.cluster()
         for name in ["ada", "lovelace"] { try await storeAdmin(name, in: cluster) }
         let ada = try await browser(cluster, ["preferred_username": "lovelace", "groups": ["ops"]])
-        #expect(try await who(ada)["name"] == "lovelace")
-        #expect(try await users(cluster).each("cluster_role") == [.null, .null])
-        #expect(try await users(cluster).each("language") == ["zh", "zh"])
+        #expect(try await whoami(ada)["name"] == "lovelace")
+        #expect(try await users(cluster).column("cluster_role") == [.null, .null])
+        #expect(try await users(cluster).column("language") == ["zh", "zh"])
         try await cluster.end()
     }
 
@@ -84,13 +84,14 @@ struct `Single sign-on` {
         try await storeAdmin("ada@example.org", in: cluster)
         let claims: [String: Value] = ["email": "ada@example.org", "groups": ["ops"]]
         let impostor = try await browser(cluster, claims.merging(["email_verified": false]) { $1 })
-        #expect(try await who(impostor)["name"] == "7")
+        // Without a verified address, the account is named by its subject, which is 7 by default.
+        #expect(try await whoami(impostor)["name"] == "7")
         let ada = try await browser(
             cluster,
             claims.merging(["sub": "8", "email_verified": true]) { $1 }
         )
-        #expect(try await who(ada)["name"] == "ada@example.org")
-        #expect(try await users(cluster).each("mail") == [.null, "ada@example.org"])
+        #expect(try await whoami(ada)["name"] == "ada@example.org")
+        #expect(try await users(cluster).column("mail") == [.null, "ada@example.org"])
         try await cluster.end()
     }
 
@@ -109,7 +110,7 @@ struct `Single sign-on` {
         provider.change {
             $0.userInfo = Value.object(address).with(["sub": "7", "email_verified": true])
         }
-        #expect(try await who(browser(cluster, address))["cluster_role"] == "admin")
+        #expect(try await whoami(browser(cluster, address))["cluster_role"] == "admin")
         try await cluster.end()
     }
 
@@ -117,21 +118,21 @@ struct `Single sign-on` {
         let cluster = try await provider.cluster()
         let local = try await Browser(cluster, as: ["name": "ada"], in: "shop")
         let claims: [String: Value] = ["preferred_username": "ada", "groups": ["it"]]
-        let admin = try await who(browser(cluster, claims))
+        let admin = try await whoami(browser(cluster, claims))
         #expect(admin.text("name").hasPrefix("ada-") && admin["cluster_role"] == "admin")
-        #expect(try await who(browser(cluster, claims))["name"] == admin["name"])
-        #expect(try await who(local)["roles"] == ["shop": "reader"])
-        #expect(try await who(local)["cluster_role"] == .null)
-        #expect(try await users(cluster).each("name").count == 2)
+        #expect(try await whoami(browser(cluster, claims))["name"] == admin["name"])
+        #expect(try await whoami(local)["roles"] == ["shop": "reader"])
+        #expect(try await whoami(local)["cluster_role"] == .null)
+        #expect(try await users(cluster).column("name").count == 2)
         try await cluster.end()
     }
 
     @Test func `reads nested groups, also those that only UserInfo has`() async throws {
         let cluster = try await provider.cluster("--oidc-groups-claim", "realm_access.roles")
         let ada = try await browser(cluster, ["realm_access": ["roles": ["ops"]]])
-        #expect(try await who(ada)["roles"] == ["shop": "operator"])
+        #expect(try await whoami(ada)["roles"] == ["shop": "operator"])
         provider.change { $0.userInfo = ["sub": "7", "realm_access": ["roles": ["it"]]] }
-        #expect(try await who(browser(cluster, [:]))["cluster_role"] == "admin")
+        #expect(try await whoami(browser(cluster, [:]))["cluster_role"] == "admin")
         try await cluster.end()
     }
 
@@ -153,7 +154,7 @@ struct `Single sign-on` {
                 ]
             ]
         )
-        #expect(try await users(cluster).each("name") == [])
+        #expect(try await users(cluster).column("name") == [])
         try await cluster.end()
     }
 
@@ -190,7 +191,7 @@ struct `Single sign-on` {
         #expect(
             try await provider.signIn(Browser(cluster), [:]).text.contains("/userinfo returned 401")
         )
-        #expect(try await who(ada)["roles"] == ["shop": "operator"])
+        #expect(try await whoami(ada)["roles"] == ["shop": "operator"])
         #expect(try await refusals(cluster).count == 2)
         try await cluster.end()
     }

@@ -20,7 +20,7 @@ extension TestCLI {
     /// Does `work` where there is something of every noun, and the job `hello` has failed once.
     static func populated(_ work: (TestCLI) async throws -> Void) async throws {
         try await with { cli in
-            let node = try await cli.cluster.open("north")
+            let node = try await cli.cluster.openMember("north")
             await node.join()
             await #expect(throws: Never.self) {
                 try await cli.populate()
@@ -32,7 +32,7 @@ extension TestCLI {
 
     /// Has `count` further runs of `job` claimed, and answers their ids, the oldest first.
     @discardableResult
-    func runs(_ count: Int, of job: String, ending state: RunState?) async throws -> [String] {
+    func makeRuns(_ count: Int, of job: String, ending state: RunState?) async throws -> [String] {
         let runs = try await TestRuns(cluster)
         let grants = try await runs.start(done("job show \(job) -o json").document, count)
         if let state { try await runs.finish(grants, as: state) }
@@ -41,7 +41,8 @@ extension TestCLI {
 
     /// Opens an incident as the notifier does, of which channel `ops` has been told.
     @discardableResult
-    func incident(_ kind: Incident.Kind, of job: String, since: Instant) async throws -> String {
+    func openIncident(_ kind: Incident.Kind, of job: String, since: Instant) async throws -> String
+    {
         let incident = Incident(.init(kind, job, in: "default"), since: since, reason: "exit 9")
         let told: Value = ["channel": "ops", "to": "ada", "policy": "ops", "at": .of(since)]
         let bytes = JSON.bytes(incident.value.with(["told": [told]]))
@@ -59,8 +60,8 @@ extension TestCLI {
             state.withLock { $0.input = Array("a value".utf8) }
             await done(String(line.trimmingPrefix("rota ").prefix { $0 != "<" }))
         }
-        try await runs(1, of: "hello", ending: .failed)
-        try await incident(.failed, of: "hello", since: cluster.master.context.clock.now)
+        try await makeRuns(1, of: "hello", ending: .failed)
+        try await openIncident(.failed, of: "hello", since: cluster.master.context.clock.now)
         let admin = Caller(name: "li", tenant: "default", role: .admin)
         try await cluster.master.context.operations.apps.setDrained(true, host: "web3", as: admin)
         for line in [

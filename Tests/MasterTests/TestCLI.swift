@@ -12,14 +12,14 @@ import Vocabulary
 
 /// An admin's `rota` command line, which talks to a real master.
 final class TestCLI: Sendable {
-    /// What one command has come to.
+    /// The exit code and the output of one command.
     struct Outcome {
         var code = ExitCode.done
         var output = ""
         var errors = ""
 
         var document: Value { (try? JSON.parse(Array(output.utf8))) ?? .null }
-        /// The same of standard error.
+        /// Standard error, parsed as JSON.
         var failure: Value { (try? JSON.parse(Array(errors.utf8))) ?? .null }
     }
 

@@ -14,11 +14,11 @@ struct TestRuns {
     let cluster: MasterCluster
     let session: SessionID
 
-    /// `boot`: Of another one than this machine's, an open run counts as lost.
+    /// `boot`: The node's boot id; unless it is this machine's, the open runs count as lost.
     init(_ cluster: MasterCluster, boot: String = "b") async throws {
         self.cluster = cluster
         let node = NodeIdentity(name: NodeName("n9"), bootID: boot, processID: 1, address: "")
-        // Only SQLite sees that the last one's process is gone.
+        // Only SQLite notices that an earlier session's process is gone, so close such sessions.
         for last in try await cluster.store.sessions()
         where last.node.name == node.name && last.isLive && !last.isGone {
             try await cluster.store.closeSession(last.id)
@@ -62,7 +62,7 @@ struct TestRuns {
     }
 
     /// Claims the starts that are due.
-    func take() async throws -> [Grant] {
+    func claimDue() async throws -> [Grant] {
         var items: [ClaimItem] = []
         var chance = SystemRandomNumberGenerator()
         let now = cluster.master.context.clock.now

@@ -16,7 +16,7 @@ struct TimerCLI {
 
     static func with(_ work: (Self) async throws -> Void) async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.put("order", ["shell": "true", "timers": [:]])
+            try await cli.cluster.putJob("order", ["shell": "true", "timers": [:]])
             try await work(
                 Self(cli: cli, runs: try await TestRuns(cli.cluster, boot: BootIdentity.current))
             )
@@ -25,7 +25,7 @@ struct TimerCLI {
 
     /// Claims all that is due, and ends it as `state`.
     @discardableResult
-    func run(
+    func runDue(
         as state: RunState?,
         within deadline: Duration? = nil,
         exit: Vocabulary.ExitStatus? = nil

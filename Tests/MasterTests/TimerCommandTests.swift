@@ -24,7 +24,7 @@ import Vocabulary
                 try await cluster.ask("PUT", path + "/b", ["in": "0s"]).document["state"]
                     == "cancelled"
             )
-            let run = try await timers.run(as: nil).map(\.run.text)
+            let run = try await timers.runDue(as: nil).map(\.run.text)
             let late = try await cluster.ask("DELETE", path + "/a")
             #expect(late.status == 409 && [late.document.text("run")] == run)
             let record = try await cluster.ask("GET", "/v1/runs/" + run.joined()).document
@@ -89,7 +89,7 @@ import Vocabulary
         let operations = cluster.master.context.operations
         let mark = try await operations.backups.backup(as: admin).begin()
         try await operations.backups.restore(as: admin).begin(mark)
-        try await cluster.put("order", ["shell": "true", "timers": [:]])
+        try await cluster.putJob("order", ["shell": "true", "timers": [:]])
         #expect(try await cluster.ask("DELETE", path + "/a").status == 503)
         _ = try await operations.backups.restore(as: admin).finish(mark.id)
         #expect(try await cluster.ask("DELETE", path + "/a").status == 200)
@@ -110,12 +110,12 @@ import Vocabulary
     @Test func `refuse a payload that would not reach the task`() async throws {
         try await TimerCLI.with { timers async throws in
             let body: Value = ["in": "1h", "payload": 1]
-            try await timers.cluster.put(
+            try await timers.cluster.putJob(
                 "order",
                 ["http": ["url": "http://shop.example/"], "timers": [:]]
             )
             #expect(try await timers.cluster.ask("PUT", path + "/a", body).status == 422)
-            try await timers.cluster.put(
+            try await timers.cluster.putJob(
                 "order",
                 ["http": ["url": "http://shop.example/{{payload}}"], "timers": [:]]
             )
@@ -128,14 +128,14 @@ import Vocabulary
             _ = try await timers.batch(
                 (0..<230).map { ["key": .string("k\($0)"), "in": $0 < 5 ? "0s" : "1h"] }
             )
-            try await timers.run(as: .failed)
+            try await timers.runDue(as: .failed)
             var states: [Value] = []
             var cursor: String? = ""
             while let next = cursor {
                 let page = try await timers.cluster.ask("GET", path + "?limit=5&cursor=" + next)
                     .document
                 #expect(page["counts"]?["waiting"] == 225)
-                states += page.each("state")
+                states += page.column("state")
                 cursor = page["next"]?.string
             }
             #expect(
@@ -145,6 +145,8 @@ import Vocabulary
         }
     }
 
+    /// `sets` has the statuses of setting a timer of the app's worker job, of its shell job, of a
+    /// foreign job and of a missing one; `lists` has those of listing the first and the third.
     @Test(arguments: [
         ("worker", [201, 403, 403, 403], [200, 403]),
         ("operator", [201, 201, 403, 403], [200, 403]),
@@ -157,11 +159,11 @@ import Vocabulary
     ) async throws {
         try await TimerCLI.with { timers async throws in
             let cluster = timers.cluster
-            try await cluster.put(
+            try await cluster.putJob(
                 "cancel",
                 ["worker": ["app": "shop", "handler": "c"], "timers": [:]]
             )
-            try await cluster.put("shop/deploy", ["shell": "true", "timers": [:]])
+            try await cluster.putJob("shop/deploy", ["shell": "true", "timers": [:]])
             let options: Value = ["name": "app", "role": .string(role), "app": "shop"]
             let token = try #require(
                 try await cluster.ask("POST", "/v1/tokens", options).document["token"]?.string
@@ -204,9 +206,9 @@ import Vocabulary
         try await TimerCLI.with { timers async throws in
             let cli = timers.cli
             for key in ["a", "b", "c"] { await cli.done("timer set order \(key) --in 0s") }
-            try await timers.run(as: .failed)
+            try await timers.runDue(as: .failed)
             await cli.done("timer set order good --in 0s")
-            try await timers.run(as: .succeeded)
+            try await timers.runDue(as: .succeeded)
             #expect(await cli.rota("status").output.contains("timers that have failed: 3"))
             let page = await cli.done("job show order").output
             #expect(page.contains("rota timer list order --state failed"))
@@ -222,9 +224,10 @@ import Vocabulary
             #expect(metrics.contains(#"rota_timer_delay_seconds{tenant="default",job="order"} 0"#))
             #expect(await cli.rota("timer cancel order a").code == .conflict)
             #expect(await cli.rota("timer retry order good").code == .conflict)
+            // `b` and `c` are left to retry, because the cancel has dismissed `a`.
             #expect(await cli.done("timer retry order --state failed").output.contains("2 timers"))
             #expect(await cli.done("audit list").output.contains("timer.retry"))
-            #expect(try await timers.run(as: .succeeded).count == 2)
+            #expect(try await timers.runDue(as: .succeeded).count == 2)
             #expect(await cli.rota("status").output.contains("timers that") == false)
         }
     }
@@ -232,7 +235,7 @@ import Vocabulary
     @Test func `repair a timer, and not its run`() async throws {
         try await TimerCLI.with { timers async throws in
             await timers.cli.done("timer set order a --in 0s")
-            let run = try #require(try await timers.run(as: .failed).first).run
+            let run = try #require(try await timers.runDue(as: .failed).first).run
             for (verb, body) in [("retry", [:]), ("mark", ["state": "succeeded"])]
                 as [(String, Value)]
             {
@@ -279,10 +282,10 @@ import Vocabulary
                 return await cli.rota(line).errors
             }
             await cli.done("timer set order done --in 0s")
-            try await timers.run(as: .succeeded)
+            try await timers.runDue(as: .succeeded)
             #expect(await errors().contains("timers") == false)
             await cli.done("timer set order failed --in 0s")
-            try await timers.run(as: .failed)
+            try await timers.runDue(as: .failed)
             await cli.done("timer set order waiting --in 1h")
             let said = await errors()
             #expect(
@@ -298,9 +301,9 @@ import Vocabulary
             let cli = timers.cli
             for state in [RunState.succeeded, .failed] {
                 await cli.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
-                let run = try #require(try await timers.run(as: state).first).run
+                let run = try #require(try await timers.runDue(as: state).first).run
                 let tree = try await timers.cluster.ask("GET", "/v1/runs/\(run)/tree").document
-                #expect(tree.each("state") == [.string(state.rawValue)])
+                #expect(tree.column("state") == [.string(state.rawValue)])
             }
             for line in ["run logs order", "kill order --yes"] {
                 #expect(await cli.rota(line).errors.contains("rota timer list order"))
@@ -311,7 +314,7 @@ import Vocabulary
     @Test func `do not show a job as new once its timers have run`() async throws {
         try await TimerCLI.with { timers async throws in
             await timers.cli.done("timer set order a --in 0s")
-            try await timers.run(as: .succeeded)
+            try await timers.runDue(as: .succeeded)
             for line in ["job list", "job show order"] {
                 #expect(await timers.cli.done(line).output.contains(" new") == false)
             }

@@ -16,7 +16,7 @@ import Vocabulary
             let cli = timers.cli
             #expect(await cli.done("why order").output.contains("it has no timers"))
             await cli.done("timer set order a --in 0s")
-            try await timers.run(as: .failed)
+            try await timers.runDue(as: .failed)
             await cli.done("timer set order b --in 1h")
             var verdict = await cli.done("why order").output
             #expect(verdict.contains("1 waiting, 1 failed") && verdict.contains("the next is due"))
@@ -49,12 +49,12 @@ import Vocabulary
 
     @Test func `say that they wait for their share of a quota`() async throws {
         try await TimerCLI.with { timers async throws in
-            let node = try await timers.cluster.open("north")
+            let node = try await timers.cluster.openMember("north")
             await node.join()
             try await requireEventually { timers.cluster.master.context.gossip.members.count == 2 }
             await timers.cli.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.cli.done("timer set order \(key) --in 0s") }
-            let running = try await timers.run(as: nil).map(\.cause.timer?.text)
+            let running = try await timers.runDue(as: nil).map(\.cause.timer?.text)
             let verdict = await timers.cli.done("why order --timer \(running == ["a"] ? "b" : "a")")
             #expect(verdict.output.contains("only 1 of the slots in the tenant's quota running=2"))
             await node.gossip.leave()
@@ -64,7 +64,7 @@ import Vocabulary
     @Test func `report a full quota as a problem of the job with the most timers`() async throws {
         try await TimerCLI.with { timers async throws in
             let cli = timers.cli
-            try await timers.cluster.put("other", ["shell": "true", "timers": [:]])
+            try await timers.cluster.putJob("other", ["shell": "true", "timers": [:]])
             await cli.done("tenant set default timers=3")
             for line in ["other a", "order a"] { await cli.done("timer set \(line) --in 1h") }
             #expect(await cli.rota("status").output.contains("timers=3") == false)
@@ -103,7 +103,7 @@ import Vocabulary
             let spec: Value = [
                 "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
             ]
-            try await timers.cluster.put("order", spec)
+            try await timers.cluster.putJob("order", spec)
             await timers.cli.done("timer set order a --in 1h --payload 1 -p n=x")
             let items: Value = [
                 "items": [["name": "order", "spec": spec.with(edit.object ?? [:])]]
@@ -131,7 +131,7 @@ import Vocabulary
     @Test func `are not listed as expired once their job no longer accepts timers`() async throws {
         try await TimerCLI.with { timers async throws in
             await timers.cli.done("timer set order a --in 0s")
-            try await timers.run(as: nil, within: .seconds(-1))
+            try await timers.runDue(as: nil, within: .seconds(-1))
             #expect(await timers.cli.rota("status").output.contains("expired"))
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
             #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)

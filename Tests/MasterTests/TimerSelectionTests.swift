@@ -10,7 +10,7 @@ import Vocabulary
     @Test func `has a timer once, even if it ends while the list is read`() async throws {
         try await TimerCLI.with { timers async throws in
             _ = try await timers.batch((0..<60).map { ["key": .string("k\($0)"), "in": "0s"] })
-            let (store, grants) = (timers.cluster.store, try await timers.run(as: nil))
+            let (store, grants) = (timers.cluster.store, try await timers.runDue(as: nil))
             for grant in grants {
                 let success = Completion(
                     run: grant.run,
@@ -45,7 +45,7 @@ import Vocabulary
             ]
             for (keys, exit) in failures {
                 for key in keys { await cli.done("timer set order \(key) --in 0s") }
-                try await timers.run(as: .failed, exit: exit)
+                try await timers.runDue(as: .failed, exit: exit)
             }
             let why = await cli.done("why order").output
             for line in [
@@ -83,7 +83,7 @@ import Vocabulary
         try await TimerCLI.with { timers async throws in
             let (cli, store) = (timers.cli, timers.cluster.store)
             await cli.done("timer set order plain --in 0s")
-            let job = try #require(try await timers.run(as: .failed).first).key.job
+            let job = try #require(try await timers.runDue(as: .failed).first).key.job
             let saved = TimerRecord(
                 TimerID(TimerKey("old"), of: job),
                 TimerPlan(due: .epoch),
@@ -94,9 +94,9 @@ import Vocabulary
                 let refused = await cli.rota("timer retry order \(selection)")
                 #expect(refused.code == .refused && refused.errors.contains("before a restore"))
             }
-            #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["plain"])
+            #expect(try await timers.runDue(as: .succeeded).map(\.cause.timer?.text) == ["plain"])
             await cli.done("timer retry order --reason restore --yes")
-            #expect(try await timers.run(as: .succeeded).map(\.cause.timer?.text) == ["old"])
+            #expect(try await timers.runDue(as: .succeeded).map(\.cause.timer?.text) == ["old"])
         }
     }
 
@@ -105,14 +105,15 @@ import Vocabulary
             let cli = timers.cli
             await cli.done("timer set order a --in 0s --payload [1.50]")
             await cli.done("timer move order a --in 1h")
-            #expect(try await timers.run(as: .succeeded).isEmpty)
+            #expect(try await timers.runDue(as: .succeeded).isEmpty)
             #expect(await cli.rota("timer rerun order a").code == .conflict)
             for verb in ["start", "rerun"] {
                 await cli.done("timer \(verb) order a")
                 #expect(
-                    try await timers.run(as: .succeeded).map { $0.inputs[InputName.payload] } == [
-                        "[1.50]"
-                    ]
+                    try await timers.runDue(as: .succeeded).map { $0.inputs[InputName.payload] }
+                        == [
+                            "[1.50]"
+                        ]
                 )
             }
             #expect(await cli.rota("timer start order a").code == .conflict)

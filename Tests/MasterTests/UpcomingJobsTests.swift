@@ -13,7 +13,7 @@ import Vocabulary
     @Test func `keeps a job that it could not read, and says that it is not complete`() async throws
     {
         let cluster = try await MasterCluster()
-        try await cluster.make("nightly")
+        try await cluster.makeJob("nightly")
         let unreadable = try Replica(ReplicaSettings(path: cluster.folder + "/closed.db"))
         await unreadable.close()
         let parts = cluster.master.context
@@ -44,7 +44,7 @@ import Vocabulary
             ["spec": ["weekdays": ["mon"]]],
             headers: ["If-None-Match": "*"]
         )
-        try await cluster.make(
+        try await cluster.makeJob(
             "weekly",
             ["shell": "true", "schedule": "0 3 * * *", "calendar": ["only": "days"]]
         )

@@ -9,7 +9,7 @@ import Vocabulary
     @Test(arguments: ["pause", "resume", "cancel"])
     func `in one of several names changes no job`(verb: String) async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("a")
+            try await cli.cluster.makeJob("a")
             if verb == "resume" { await cli.done("job pause a") }
             await cli.done("job run a")
             func state() async -> [String] {
@@ -26,7 +26,7 @@ import Vocabulary
 
     @Test func `in the indent of a field is refused, and the text is kept`() async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("a")
+            try await cli.cluster.makeJob("a")
             cli.state.withLock { $0.edit = { $0 + "timeout: 5m\n" } }
             let edited = await cli.rota("job edit a")
             #expect(
@@ -95,7 +95,7 @@ import Vocabulary
     @Test(arguments: ["wekdays at 9:30", "weekdays at 9:30 or 17:00", "weekdays at 9.30"])
     func `in a schedule in words is not reported as a cron error`(sentence: String) async throws {
         try await TestCLI.with { cli in
-            try await cli.cluster.make("a")
+            try await cli.cluster.makeJob("a")
             for line in [
                 "job explain '\(sentence)'", "job set a 'schedule=\(sentence)'",
                 "job add b --schedule '\(sentence)' --shell true",

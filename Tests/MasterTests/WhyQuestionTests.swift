@@ -20,7 +20,7 @@ import Vocabulary
     private func at(_ text: String) throws -> Instant { try #require(Instant(rfc3339: text)) }
 
     /// Made at 00:00, hourly until an edit at 06:30, every half hour since, paused from 09:00 on.
-    private func timeline(since schedule: String = "*/30 * * * *") throws -> JobTimeline {
+    private func timeline(editedTo schedule: String = "*/30 * * * *") throws -> JobTimeline {
         let spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: schedule)
         let era = Era(
             schedule: "0 * * * *",
@@ -98,7 +98,8 @@ import Vocabulary
         job = try job.edited(with: spec, at: at("2026-01-01T06:59:31Z"))
         for index in job.eras.indices { job.eras[index].keepsDelay = false }
         let timeline = try timeline(of: job)
-        #expect(timeline.start(scheduledIn: asked...asked) ?? asked > asked)
+        let delayedStart = try #require(timeline.start(scheduledIn: asked...asked))
+        #expect(delayedStart > asked)
         #expect(WhyQuestion(asked, at: now, along: timeline).at == asked)
     }
 
@@ -106,6 +107,7 @@ import Vocabulary
         var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 * * * *")
         spec.rules.jitter = .seconds(1_800)
         var job = Job(spec: spec)
+        // So many pauses push the job's first period out of its bounded schedule history.
         for day in 2...9 {
             job = try job.paused(reason: "", at: at("2026-01-0\(day)T01:00:00Z"))
                 .resumed(at: at("2026-01-0\(day)T02:00:00Z"))
@@ -154,7 +156,7 @@ import Vocabulary
     }
 
     @Test func `means the whole second itself if the job is due then and again within it`() throws {
-        let timeline = try timeline(since: "@every 200ms")
+        let timeline = try timeline(editedTo: "@every 200ms")
         let asked = try at("2026-01-01T07:00:00Z")
         let question = WhyQuestion(asked, at: try at("2026-01-01T08:00:00Z"), along: timeline)
         #expect(question.at == asked && question.dueStatus == .due)
@@ -179,12 +181,12 @@ import Vocabulary
         #expect(try old.at == at("2026-01-01T05:30:00Z"))
         #expect(try old.before == at("2026-01-01T05:00:00Z"))
         #expect(try old.after == at("2026-01-01T06:00:00Z"))
-        let clock = try timeline().scheduleInForce(
+        let effective = try timeline().scheduleInForce(
             at: old.at,
             of: Job(spec: JobSpec(task: .shell(.init(command: ""))))
         )
-        #expect(clock.schedule == "0 * * * *")
-        #expect(try clock.until == at("2026-01-01T06:30:00Z"))
+        #expect(effective.schedule == "0 * * * *")
+        #expect(try effective.until == at("2026-01-01T06:30:00Z"))
     }
 
     @Test func `finds future scheduled times, even during a pause`() throws {

@@ -57,6 +57,7 @@ import Vocabulary
         return facts
     }
 
+    /// A run for 00:10 that was claimed `delay` milliseconds after that time.
     private func run(
         _ state: RunState,
         on node: String = "n1",
@@ -142,7 +143,7 @@ import Vocabulary
     @Test func `has a text for each verdict`() throws {
         var text = ""
         var seen: Set<WhyVerdict> = []
-        func tell(_ title: String, _ change: (inout WhyFacts) -> Void) {
+        func appendReport(_ title: String, _ change: (inout WhyFacts) -> Void) {
             let report = WhyReport(facts(change))
             seen.insert(report.verdict)
             let late = report.lateness.map { ", \(DurationText.format($0)) late" } ?? ""
@@ -150,9 +151,11 @@ import Vocabulary
             text += "# \(title): \(report.verdict.rawValue)\(late)\(setting)\n"
             text += report.lines.joined(separator: "\n") + "\n\n"
         }
-        for (title, change) in ran + waited + unrun + unknown { tell(title, change) }
+        for (title, change) in startedCases + waitingCases + notRunCases + prunedOrDeletedCases {
+            appendReport(title, change)
+        }
         for reason in SkipReason.allCases {
-            tell("skipped as \(reason.rawValue)") { facts in
+            appendReport("skipped as \(reason.rawValue)") { facts in
                 facts.skip = skip(reason, count: reason == .history ? 0 : 3)
                 if reason == .cancelled { facts.skip?.author = "li" }
                 if reason == .limit { facts.job.spec.misfire = .all(limit: 3) }
@@ -160,14 +163,14 @@ import Vocabulary
                 if reason == .superseded { facts.job.spec.overlap = .replace }
             }
         }
-        for (title, change) in overlaps { tell(title, change) }
+        for (title, change) in overlapCases { appendReport(title, change) }
         #expect(seen == Set(WhyVerdict.allCases))
         try expectGolden(text, named: "why.txt")
     }
 
     private typealias Case = (title: String, change: (inout WhyFacts) -> Void)
 
-    private var ran: [Case] {
+    private var startedCases: [Case] {
         [
             ("on time", { $0.runs = [run(.succeeded)] }),
             ("still under way", { $0.runs = [run(.open)] }),
@@ -211,7 +214,7 @@ import Vocabulary
         ]
     }
 
-    private var waited: [Case] {
+    private var waitingCases: [Case] {
         [
             ("in the queue", { $0.waiting = [pendingStart(.queued, from: at(10))] }),
             ("in a cooldown", { $0.waiting = [pendingStart(.queued)] }),
@@ -263,7 +266,7 @@ import Vocabulary
         ]
     }
 
-    private var unrun: [Case] {
+    private var notRunCases: [Case] {
         [
             (
                 "nothing was due",
@@ -355,12 +358,13 @@ import Vocabulary
         func verdict(_ newer: Int?) -> WhyVerdict {
             WhyReport(facts { $0.newerRuns = newer }).verdict
         }
+        // By default a job keeps its newest 100 runs.
         #expect(verdict(nil) == .pruned && verdict(100) == .pruned)
         // An edit made it due when the cursor was behind it already.
         #expect(verdict(99) == .missed && verdict(0) == .missed)
     }
 
-    private var unknown: [Case] {
+    private var prunedOrDeletedCases: [Case] {
         [
             ("pruned for their number", { _ in }),
             ("pruned for its age", { $0.now = at(60 * 24 * 40) }),
@@ -387,7 +391,7 @@ import Vocabulary
         ]
     }
 
-    private var overlaps: [Case] {
+    private var overlapCases: [Case] {
         let policies: [OverlapPolicy] = [.queue, .allow(limit: 3), .replace]
         return policies.map { policy in
             (

@@ -13,6 +13,7 @@ import Vocabulary
             }
             _ = try await cli.cluster.ask("POST", "/v1/apply", ["items": .array(jobs)])
             let line = "window add '*' --for 24h --reason disk --no-alerts"
+            // The 200 daily jobs and the fixture's `extract` each start once in 24 hours.
             #expect(await cli.done(line + " --plan").output.contains("201 starts to skip"))
             #expect(await cli.done("window list -o name").output == "")
 

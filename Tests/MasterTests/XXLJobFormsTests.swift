@@ -60,10 +60,12 @@ import Vocabulary
         let id = added.json.text("content")
         try await client.send("GET /jobinfo/start?id=" + id)
         for state in [RunState.succeeded, .failed, nil] {
-            _ = try await client.cli.runs(1, of: "a-" + id, ending: state)
+            _ = try await client.cli.makeRuns(1, of: "a-" + id, ending: state)
         }
         let row = try await client.get("/jobinfo/pageList").items("data")[0]
+        // The next time is 2040-01-01T09:00:00Z, in milliseconds.
         #expect(row["triggerNextTime"] == 2_209_021_200_000 && row["triggerLastTime"] != 0)
+        // XXL-JOB's codes, newest first: 0 is running, 500 has failed and 200 has succeeded.
         let filters: [String: [Value]] = [
             "jobId=\(id)": [0, 500, 200], "jobId=9": [], "jobGroup=2": [], "logStatus=2": [500],
             "start=2": [200],
@@ -80,9 +82,10 @@ import Vocabulary
     @Test func `do not count the jobs of workers`() async throws {
         let cluster = try await MasterCluster(compat: [.xxlJob])
         for name in ["a", "b", "c"] {
-            try await cluster.make(name, ["worker": ["app": "shop", "handler": "close"]])
+            try await cluster.makeJob(name, ["worker": ["app": "shop", "handler": "close"]])
             let key = ObjectKey(tenant: "default", kind: .job, name: name)
             let record = try #require(try await cluster.store.object(key))
+            // Together, the three padded jobs exceed what can be read without paging.
             let padding = [UInt8](repeating: 0x20, count: Limits.unpagedJobsBytes / 3)
             let policy = ClaimPolicy(try JobDocument.decodeBody(record.body))
             let edit = ObjectEdit(
@@ -98,7 +101,10 @@ import Vocabulary
                 posting: []
             )
         }
-        try await cluster.make("sweep", ["executor": ["app": "shop", "handler": "sweep", "id": 7]])
+        try await cluster.makeJob(
+            "sweep",
+            ["executor": ["app": "shop", "handler": "sweep", "id": 7]]
+        )
         let token = try await cluster.token(tenant: "default", role: .operator)
         let answer = try await cluster.ask("POST", "/compat/xxl-job/\(token)/jobinfo/pageList")
         #expect(answer.document["recordsTotal"] == 1, "\(answer.document)")

@@ -5,6 +5,7 @@ import Testing
 @testable import Compat
 
 @Suite struct `The id of an xcron task` {
+    /// The earliest and the latest time of ten digits, and two adjacent seconds between them.
     @Test(arguments: [1_000_000_000, 1_799_884_799, 1_799_884_800, 9_999_999_999] as [Int64])
     func `names a job that ends after the task is due, and within four weeks`(due: Int64) throws {
         for chance in [0, UInt64.max] {

@@ -21,19 +21,22 @@ import Vocabulary
         }
         var manager = ZoneManager(zones)
         let start = MonotonicInstant(sinceBoot: .seconds(10))
-        func look(_ release: String, _ milliseconds: Int) -> Bool {
+        func switchesTo(_ release: String, _ milliseconds: Int) -> Bool {
             manager.update(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
         }
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
-        #expect(!look("2025a", 0))
+        #expect(!switchesTo("2025a", 0))
         isNew.withLock { $0 = true }
-        #expect(!look("2025b", 1_000) && !look("2025b", 3_999))
+        #expect(!switchesTo("2025b", 1_000) && !switchesTo("2025b", 3_999))
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
-        #expect(look("2025b", 4_000))
+        #expect(switchesTo("2025b", 4_000))
         #expect(try next(zones) == "2026-01-02T00:00:00Z")
-        // Files that are away for a moment, or another release again, begin anew.
-        #expect(!look("2025b", 9_000) && !look("2025c", 9_500) && !look("unknown", 12_000))
-        #expect(!look("2025c", 12_600) && zones.release == "2025b")
+        // The three seconds start again if the files vanish briefly or the release changes.
+        #expect(
+            !switchesTo("2025b", 9_000) && !switchesTo("2025c", 9_500)
+                && !switchesTo("unknown", 12_000)
+        )
+        #expect(!switchesTo("2025c", 12_600) && zones.release == "2025b")
     }
 
     @Test func `causes every job's next time to be recomputed`() {
@@ -45,11 +48,11 @@ import Vocabulary
         table.remove("gone")
         #expect(table.firstOutdated(at: now) == nil)
         table.invalidateAll()
-        var doubtful: [String] = []
+        var outdated: [String] = []
         while let name = table.firstOutdated(at: now) {
-            doubtful.append(name)
+            outdated.append(name)
             table.put(name, due: Instant(unixSeconds: 300), hasCalendar: false)
         }
-        #expect(doubtful.sorted() == ["a", "never"])
+        #expect(outdated.sorted() == ["a", "never"])
     }
 }

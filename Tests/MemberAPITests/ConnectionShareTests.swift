@@ -19,7 +19,8 @@ private final class ShortStream: HTTPBodyStream {
     var isEndless: Bool { true }
 
     func next() async throws -> [UInt8]? {
-        guard isGiven.exchange(true, ordering: .relaxed) else { return [1] }
+        let isFirstCall = !isGiven.exchange(true, ordering: .relaxed)
+        if isFirstCall { return [1] }
         if fails { throw CancellationError() }
         return nil
     }
@@ -58,7 +59,7 @@ private final class Site: Sendable {
     }
 
     /// How many of `count` requests are answered with `status`.
-    func ask(
+    func countResponses(
         _ path: String,
         _ query: [(name: String, value: String)] = [],
         as principal: Principal,
@@ -97,57 +98,65 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
     @Test func `leave room for other callers, other tenants, members and health`() async {
         var granted: [Int] = []
         for name in ["a", "b", "c", "d", "e", "f"] {
-            granted.append(await site.ask("/feed", as: reader(name), times: 20))
+            granted.append(await site.countResponses("/feed", as: reader(name), times: 20))
         }
+        // Each caller gets half, rounded up, of what is left of the tenant's 16 connections.
         #expect(granted == [8, 4, 2, 1, 1, 0])
-        #expect(await site.ask("/feed", as: reader("li", of: "bank"), times: 20) == 4)
-        #expect(await site.ask("/feed", as: reader("root", of: "*")) == 1)
-        #expect(await site.ask("/feed", as: member, times: 40) == 40)
-        #expect(await site.ask("/healthz", as: reader("a")) == 1)
+        #expect(await site.countResponses("/feed", as: reader("li", of: "bank"), times: 20) == 4)
+        #expect(await site.countResponses("/feed", as: reader("root", of: "*")) == 1)
+        #expect(await site.countResponses("/feed", as: member, times: 40) == 40)
+        #expect(await site.countResponses("/healthz", as: reader("a")) == 1)
     }
 
     @Test func `refuse polls and waits before they begin, and no short request`() async {
-        #expect(await site.ask("/poll", as: reader("a"), times: 10, status: 429) == 2)
+        #expect(await site.countResponses("/poll", as: reader("a"), times: 10, status: 429) == 2)
         let polls = site.polls.load(ordering: .relaxed)
         #expect(polls == 8)
-        #expect(await site.ask("/plain", [("wait", "1s")], as: reader("a"), status: 429) == 1)
-        #expect(await site.ask("/wrong", as: reader("a"), times: 20, status: 404) == 20)
-        #expect(await site.ask("/plain", as: reader("a"), times: 20) == 20)
+        #expect(
+            await site.countResponses("/plain", [("wait", "1s")], as: reader("a"), status: 429) == 1
+        )
+        #expect(await site.countResponses("/wrong", as: reader("a"), times: 20, status: 404) == 20)
+        #expect(await site.countResponses("/plain", as: reader("a"), times: 20) == 20)
     }
 
     @Test func `come back when an answer ends, fails, is cancelled or is dropped`() async throws {
         for path in ["/feed", "/broken"] {
-            #expect(await site.ask(path, as: reader("a"), times: 9) == 8)
+            #expect(await site.countResponses(path, as: reader("a"), times: 9) == 8)
             for stream in site.streams {
                 #expect(stream.isEndless)
                 while (try? await stream.next()) != nil {}
             }
         }
-        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+        #expect(await site.countResponses("/feed", as: reader("a"), times: 9) == 8)
         for stream in site.streams { stream.cancel() }
-        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+        #expect(await site.countResponses("/feed", as: reader("a"), times: 9) == 8)
         // The task that produced a response may hold it for a moment longer.
         try await requireEventually {
             site.answers.withLock { $0 = [] }
-            return await site.ask("/feed", as: reader("a"), times: 9) == 8
+            return await site.countResponses("/feed", as: reader("a"), times: 9) == 8
         }
     }
 
     @Test func `cannot be taken from a tenant by naming it`() async {
-        #expect(await site.ask("/feed", as: reader("a"), times: 8) == 8)
-        #expect(await site.ask("/own", [("tenant", "bank")], as: reader("a")) == 0)
+        #expect(await site.countResponses("/feed", as: reader("a"), times: 8) == 8)
+        #expect(await site.countResponses("/own", [("tenant", "bank")], as: reader("a")) == 0)
     }
 
     @Test func `count the members that wait for one run's log`() async {
-        #expect(await site.ask("/log/A", [("wait", "1")], as: member, times: 9) == 2)
-        #expect(await site.ask("/log/B", [("wait", "1")], as: member) == 1)
-        #expect(await site.ask("/log/A", as: member, times: 9) == 9)
+        #expect(await site.countResponses("/log/A", [("wait", "1")], as: member, times: 9) == 2)
+        #expect(await site.countResponses("/log/B", [("wait", "1")], as: member) == 1)
+        #expect(await site.countResponses("/log/A", as: member, times: 9) == 9)
     }
 
     @Test func `leave other tenants places for relayed logs`() async {
         func follow(_ run: String, of tenant: String?) async -> Int {
             let named = tenant.map { [(ConnectionShares.relayedTenant, $0)] } ?? []
-            return await site.ask("/log/\(run)", [("wait", "1")] + named, as: member, times: 9)
+            return await site.countResponses(
+                "/log/\(run)",
+                [("wait", "1")] + named,
+                as: member,
+                times: 9
+            )
         }
         var granted = 0
         for run in 0..<12 { granted += await follow("S\(run)", of: "shop") }
@@ -198,6 +207,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
             guard Int.random(in: 0..<4, using: &chance) == 0, !held.isEmpty else { continue }
             table.release(for: held.remove(at: Int.random(in: held.indices, using: &chance)))
         }
+        // The table never exceeds its 40 slots, and comes close enough for that to mean something.
         #expect((30...40).contains(most))
     }
 }

@@ -54,14 +54,14 @@ import Vocabulary
                 )
             ),
         ] {
-            var rhythm = FeedIntervals()
-            rhythm.keepAlive = .milliseconds(5)
-            rhythm.bookmark = pause
+            var intervals = FeedIntervals()
+            intervals.keepAlive = .milliseconds(5)
+            intervals.bookmark = pause
             let body = try await FeedBody.open(
                 feed,
                 since: .zero,
                 form: .serverSentEvents,
-                intervals: rhythm
+                intervals: intervals
             )
             #expect(await text(body, chunks: 3) == "retry: 1000\n\n" + expected)
         }
@@ -105,6 +105,7 @@ import Vocabulary
         author: "kim"
     )
 
+    /// The event as the feed encodes it, by copying the record's JSON.
     func copied(_ record: ObjectRecord) -> String {
         var form = FeedEventEncoder()
         var bytes: [UInt8] = []
@@ -112,6 +113,7 @@ import Vocabulary
         return String(decoding: bytes, as: UTF8.self)
     }
 
+    /// The same event, built by parsing the record and writing it again.
     func written(_ record: ObjectRecord) -> String {
         let value: Value = .object([
             "type": "put", "kind": .string(record.key.kind.rawValue),

@@ -33,7 +33,7 @@ import Vocabulary
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    private func print(_ lines: [LogLine], bytes: Int = 1_000_000) async throws {
+    private func writeLog(_ lines: [LogLine], bytes: Int = 1_000_000) async throws {
         try await sink.open(run, job: UID("a1"), keep: .of(bytes: bytes))
         for line in lines { _ = try await sink.append([line], to: run) }
         try await sink.close(run)
@@ -43,7 +43,7 @@ import Vocabulary
         let lines: [(LogStream, [UInt8])] = [
             (.out, [0x61]), (.out, [0x62]), (.note, [0x63]), (.err, [0x64]),
         ]
-        try await print(lines.map { LogLine(stream: $0, at: .epoch, text: $1) })
+        try await writeLog(lines.map { LogLine(stream: $0, at: .epoch, text: $1) })
         let time = #""t":"1970-01-01T00:00:00Z""#
         #expect(
             try await text(.segments) == """
@@ -65,7 +65,7 @@ import Vocabulary
     }
 
     @Test func `one stream comes without the other and without notes`() async throws {
-        try await print(
+        try await writeLog(
             (0..<10_000).map { number in
                 LogLine(
                     stream: number == 5_000 ? .err : number == 7_000 ? .note : .out,
@@ -81,7 +81,7 @@ import Vocabulary
     }
 
     @Test func `looking for one stream reads whole pages, and stops at its limit`() async throws {
-        try await print(
+        try await writeLog(
             (0..<10_000).map { number in
                 LogLine(
                     stream: number.isMultiple(of: 1_000) ? .err : .out,
@@ -103,9 +103,10 @@ import Vocabulary
         var bytes: [UInt8] = []
         while let piece = try await body.next() { bytes += piece }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        // Two lines of standard error, and the record that ends the response.
         #expect(lines.count == 3)
         #expect(lines[1].contains("number 1000"))
-        // Who goes on there misses nothing.
+        // A reader that continues at the `next` offset misses nothing.
         let next = lines[2].split(separator: "\"next\":").last.flatMap {
             Int64($0.prefix(while: \.isNumber))
         }
@@ -116,7 +117,7 @@ import Vocabulary
 
     @Test(arguments: [LogFormat.plain, .lines, .events])
     func `a read error aborts the body instead of ending it`(_ format: LogFormat) async throws {
-        try await print((0..<10_000).map { .out("number \($0)") })
+        try await writeLog((0..<10_000).map { .out("number \($0)") })
         let reader = FailingReader(sink, after: 2)
         let body = LogBody(
             reader: reader,
@@ -137,7 +138,7 @@ import Vocabulary
     @Test func `plain text is the very bytes that were printed`() async throws {
         let latin = LogLine(stream: .out, at: .epoch, text: [0x63, 0x61, 0x66, 0xE9])
         let last = LogLine(stream: .out, at: .epoch, text: Array("end".utf8), isOpen: true)
-        try await print([latin, last])
+        try await writeLog([latin, last])
         let body = LogBytes(reader: sink, run: run, ranges: [0..<8])
         #expect(try await body.next() == [0x63, 0x61, 0x66, 0xE9, 0x0A] + Array("end".utf8))
         #expect(try await text(.plain).hasSuffix("\nend"))
@@ -151,7 +152,7 @@ import Vocabulary
         func piece(_ text: String) -> LogLine {
             LogLine(stream: .out, at: .epoch, text: Array(text.utf8), isOpen: true)
         }
-        try await print([piece("long "), .out("line"), piece("done")])
+        try await writeLog([piece("long "), .out("line"), piece("done")])
         for limit in [1, 6, 1_000] {
             var offset: Int64 = 0
             var texts: [String] = []
@@ -179,13 +180,15 @@ import Vocabulary
         func piece(_ text: String, _ stream: LogStream = .out) -> LogLine {
             LogLine(stream: stream, at: .epoch, text: Array(text.utf8), isOpen: true)
         }
-        try await print([piece("a need"), piece("x", .err), piece("le, a needle"), .out(" needle")])
+        try await writeLog([
+            piece("a need"), piece("x", .err), piece("le, a needle"), .out(" needle"),
+        ])
         let hits = try await sink.search(run, for: LogNeedle(Array("needle".utf8)), limit: 9)
         #expect(hits.count == 1 && hits.lines.first?.line.string == "le, a needle")
     }
 
     @Test func `a negative offset counts from the end`() async throws {
-        try await print(["one", "two", "three"].map { .out($0) })
+        try await writeLog(["one", "two", "three"].map { .out($0) })
         #expect(try await text(.plain, offset: -6) == "three\n")
         // Inside a line, from its beginning.
         #expect(try await text(.plain, offset: -7) == "two\nthree\n")
@@ -194,7 +197,7 @@ import Vocabulary
     }
 
     @Test func `events tell of what the limit dropped before the reader came`() async throws {
-        try await print((0..<1_000).map { .out("line \($0)") }, bytes: 2_000)
+        try await writeLog((0..<1_000).map { .out("line \($0)") }, bytes: 2_000)
         let missing = try await sink.read(run, from: 0, limit: 1).missing
         let events = try await text(.events)
         let bounds = "[\(missing.lowerBound),\(missing.upperBound)]"
@@ -207,7 +210,7 @@ import Vocabulary
     }
 }
 
-/// Reads so often, and then no more.
+/// Counts reads, and fails all of them after the first `limit`.
 private final class FailingReader: LogReader {
     private let reader: any LogReader
     private let limit: Int

@@ -6,7 +6,7 @@ import Vocabulary
 @testable import MemberAPI
 
 @Suite struct `The log of a lost run` {
-    private func doubt(
+    private func unconfirmedEnd(
         _ lines: [(LogStream, String)],
         isClosed: Bool = true,
         keep: Retention = Retention()
@@ -23,9 +23,9 @@ import Vocabulary
     }
 
     @Test func `proves the end once it is closed, whatever the task has printed`() async throws {
-        #expect(try await doubt([]) == nil)
-        #expect(try await doubt([(.out, Reasons.endings.survivedKill().text)]) == nil)
-        #expect(try await doubt([(.out, "up")], isClosed: false) == .nodeSilent)
+        #expect(try await unconfirmedEnd([]) == nil)
+        #expect(try await unconfirmedEnd([(.out, Reasons.endings.survivedKill().text)]) == nil)
+        #expect(try await unconfirmedEnd([(.out, "up")], isClosed: false) == .nodeSilent)
         #expect(await LogClosing.unconfirmedEnd { _, _ in nil } == .nodeSilent)
     }
 
@@ -33,14 +33,14 @@ import Vocabulary
     func `proves nothing if its runner has noted a doubt`(noted: UnconfirmedEnd) async throws {
         let note = try #require(noted.note?.text)
         let long = String(repeating: "x", count: 9_000)
-        #expect(try await doubt([(.out, long), (.note, note), (.err, "rest")]) == noted)
+        #expect(try await unconfirmedEnd([(.out, long), (.note, note), (.err, "rest")]) == noted)
     }
 
     @Test func `proves nothing if its limit has dropped its end`() async throws {
         var keep = Retention()
         keep.logBytes = 0
         #expect(
-            try await doubt([(.note, Reasons.endings.survivedKill().text)], keep: keep)
+            try await unconfirmedEnd([(.note, Reasons.endings.survivedKill().text)], keep: keep)
                 == .nodeSilent
         )
     }

@@ -5,8 +5,8 @@ import TestSupport
 import Testing
 
 @Suite struct `The metrics` {
-    private func table(of teller: Metric.Reporter) -> String {
-        let rows = Metric.allCases.filter { $0.reporter == teller }.map { metric in
+    private func table(of reporter: Metric.Reporter) -> String {
+        let rows = Metric.allCases.filter { $0.reporter == reporter }.map { metric in
             let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")
             return ["`\(metric.rawValue)`", metric.kind.rawValue, labels, metric.help]
         }

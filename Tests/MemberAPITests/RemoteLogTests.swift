@@ -62,6 +62,7 @@ import Vocabulary
 
     @Test func `that will never be complete is not looked for everywhere`() async throws {
         #expect(
+            // Once a copy is found, only the eight nodes that are likely to have one are asked.
             try await find(among: Array(repeating: page(next: 2, end: 2), count: 10)).requests == 8
         )
     }

@@ -17,6 +17,7 @@ import Testing
         }
     }
 
+    /// Waits for a turn of another tenant, during which no second piece of work may begin.
     private func work(_ turns: TenantSerialQueue) async {
         running.withLock { $0 += 1 }
         let seen = await turns.run(for: "other") { running.withLock { $0 } }

@@ -50,7 +50,8 @@ import Vocabulary
         return events
     }
 
-    private func words(_ events: [Value]) -> [String] {
+    /// The events other than bookmarks, each as its kind, name and state.
+    private func summaries(_ events: [Value]) -> [String] {
         events.filter { $0["type"]?.string != "bookmark" }.map { event in
             let object = event["object"]
             let name = object?["job"]?.string ?? object?["name"]?.string ?? ""
@@ -58,25 +59,27 @@ import Vocabulary
         }
     }
 
-    private func place(_ event: Value?) -> String? { event?["rev"]?.string }
+    private func position(of event: Value?) -> String? { event?["rev"]?.string }
 
     @Test func `begins with a bookmark, and resumes from the position of any event`() async throws {
         let start = try await follow("runs") { !$0.isEmpty }
         #expect(start.map { $0["type"]?.string } == ["bookmark"])
         try await run("a", "b")
-        let events = try await follow("runs", since: place(start[0])) { words($0).count == 4 }
+        let events = try await follow("runs", since: position(of: start[0])) {
+            summaries($0).count == 4
+        }
         #expect(
-            words(events).sorted() == [
+            summaries(events).sorted() == [
                 "run a running", "run a succeeded", "run b running", "run b succeeded",
             ]
         )
         // Whoever was cut off within a commit gets the rest of it, and no more.
         for cut in 0..<3 {
             let told = events.filter { $0["type"]?.string != "bookmark" }
-            let rest = try await follow("runs", since: place(told[cut])) {
-                words($0).count == 3 - cut
+            let rest = try await follow("runs", since: position(of: told[cut])) {
+                summaries($0).count == 3 - cut
             }
-            #expect(words(rest) == Array(words(told)[(cut + 1)...]))
+            #expect(summaries(rest) == Array(summaries(told)[(cut + 1)...]))
         }
     }
 
@@ -89,10 +92,10 @@ import Vocabulary
         let start = try await follow("runs") { !$0.isEmpty }
         try await run("theirs", tenant: "other")
         try await run("ours")
-        let events = try await follow("runs", since: place(start[0]), tenant: "default") {
-            words($0).count == 2
+        let events = try await follow("runs", since: position(of: start[0]), tenant: "default") {
+            summaries($0).count == 2
         }
-        #expect(words(events) == ["run ours running", "run ours succeeded"])
+        #expect(summaries(events) == ["run ours running", "run ours succeeded"])
     }
 
     @Test func `closes when one of its parts cannot go on, rather than keep silent about it`()
@@ -113,8 +116,8 @@ import Vocabulary
             address: PeerAddress("127.0.0.1:1"),
             version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive)
         )
-        let events = try await follow("nodes", members: [node]) { words($0).count == 1 }
-        #expect(words(events) == ["node n1 alive"])
+        let events = try await follow("nodes", members: [node]) { summaries($0).count == 1 }
+        #expect(summaries(events) == ["node n1 alive"])
         var changes = NodeChanges(showing: TagFilter(for: .anonymous))
         #expect(changes.next([node]).count == 1)
         #expect(changes.next([node]).isEmpty)
@@ -151,7 +154,7 @@ import Vocabulary
         ]
         func tags(seenIn tenant: String) async throws -> [String: String] {
             let events = try await follow("nodes", tenant: tenant, members: [node]) {
-                words($0).count == 1
+                summaries($0).count == 1
             }
             return (events.last?["object"]?["tags"]?.object ?? [:]).compactMapValues(\.string)
         }

@@ -68,8 +68,8 @@ import Vocabulary
     @Test(arguments: Permission.allCases)
     func `a caller whose role is too low`(permission: Permission) async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
-        let (head, words) = (await fixture.store.pulse().head, fixture.fleet.words)
+        try await fixture.makeJob("a")
+        let (head, words) = (await fixture.store.pulse().head, fixture.fleet.notifications)
         func kind(as role: Role) async -> Problem.Kind? {
             let caller = Caller(name: "li", tenant: "acme", role: role, clusterRole: role)
             do {
@@ -84,7 +84,7 @@ import Vocabulary
         }
         #expect(await fixture.store.pulse().head == head)
         #expect(await fixture.store.pendingStarts(in: nil, limit: 10).isEmpty)
-        #expect(fixture.fleet.words == words)
+        #expect(fixture.fleet.notifications == words)
         #expect(await kind(as: permission.role) != .notAllowed)
     }
 
@@ -98,7 +98,7 @@ import Vocabulary
 
     @Test func `what belongs to another tenant`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let start = try await fixture.operations.runs.start("a", as: .editor)
         let run = try await fixture.claim(start).grant.run
         let operations = fixture.operations

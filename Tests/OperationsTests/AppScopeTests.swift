@@ -12,11 +12,11 @@ import Vocabulary
 @Suite struct `A token that is restricted to an app` {
     private let shop: ServiceFixture
     private let worker = Caller.of("billing", role: .worker)
-    private let editor = Caller.of("billing", role: .editor)
+    private let appEditor = Caller.of("billing", role: .editor)
 
     init() async throws {
         shop = try ServiceFixture()
-        try await shop.make("payroll")
+        try await shop.makeJob("payroll")
         _ = try await shop.operations.manifests.apply(
             ["db", "billing/db"].map {
                 ["kind": "pool", "name": .string($0), "spec": ["limit": 1]]
@@ -26,7 +26,10 @@ import Vocabulary
     }
 
     /// The refusal of a declaration; empty if it is taken.
-    private func declaring(_ specs: [String: Value], as caller: Caller? = nil) async -> String {
+    private func refusalOfDeclaring(
+        _ specs: [String: Value],
+        as caller: Caller? = nil
+    ) async -> String {
         await refusal {
             try await shop.operations.apps.declare(
                 specs.map { ["name": .string($0), "spec": $1] },
@@ -38,7 +41,11 @@ import Vocabulary
         }
     }
 
-    private func patching(_ name: String, _ patch: Value, as caller: Caller) async -> String {
+    private func refusalOfPatching(
+        _ name: String,
+        _ patch: Value,
+        as caller: Caller
+    ) async -> String {
         await refusal {
             try await shop.operations.jobs.patchJob(
                 name,
@@ -66,8 +73,8 @@ import Vocabulary
     )
     func `declares nothing beyond it`(name: String, spec: Value, words: String) async throws {
         let head = await shop.store.pulse().head
-        for caller in [worker, editor, .editor] {
-            #expect(await declaring([name: spec], as: caller).contains(words))
+        for caller in [worker, appEditor, .editor] {
+            #expect(await refusalOfDeclaring([name: spec], as: caller).contains(words))
         }
         #expect(await shop.store.pulse().head == head)
     }
@@ -76,17 +83,21 @@ import Vocabulary
         for name in ["bank", "hr", "billing", "billing/db"] {
             try await shop.secret(name, ["value": "x"])
         }
-        try await shop.make("billing/a", ["shell": "true", "secrets": ["BANK": "secret:bank"]])
+        try await shop.makeJob("billing/a", ["shell": "true", "secrets": ["BANK": "secret:bank"]])
         let own: Value = ["secrets": ["DB": "secret:billing/db", "F": "file:/etc/rota/secrets/f"]]
-        #expect(await patching("billing/a", own, as: editor) == "")
+        #expect(await refusalOfPatching("billing/a", own, as: appEditor) == "")
         for name in ["hr", "billing"] {
             let other: Value = ["secrets": ["X": .string("secret:\(name)")]]
-            #expect(await patching("billing/a", other, as: editor).contains("the secret \(name),"))
+            #expect(
+                await refusalOfPatching("billing/a", other, as: appEditor).contains(
+                    "the secret \(name),"
+                )
+            )
         }
     }
 
     @Test func `declares chains, pools and policies of its own`() async throws {
-        try await shop.make("billing/extract")
+        try await shop.makeJob("billing/extract")
         let specs: [String: Value] = [
             "close-month": [
                 "schedule": "0 2 1 * *", "time_zone": "Europe/Berlin", "retries": 3,
@@ -98,21 +109,21 @@ import Vocabulary
                 "worker": ["payload": "{{after.billing/extract.rows}}"],
             ],
         ]
-        #expect(await declaring(specs) == "")
-        #expect(await declaring(specs.merging(["late": ["after": "send"]]) { $1 }) == "")
+        #expect(await refusalOfDeclaring(specs) == "")
+        #expect(await refusalOfDeclaring(specs.merging(["late": ["after": "send"]]) { $1 }) == "")
     }
 
     @Test func `keeps what an editor has granted, and gets no more by it`() async throws {
         let granted: Value = ["after": "payroll", "pool": "db"]
-        try await shop.make(
+        try await shop.makeJob(
             "reports/daily",
             granted.with(["worker": ["app": "billing", "handler": "reports/daily"]])
         )
-        #expect(await declaring(["reports/daily": granted.with(["timeout": "1m"])]) == "")
+        #expect(await refusalOfDeclaring(["reports/daily": granted.with(["timeout": "1m"])]) == "")
         let job = try await shop.operations.editor.job("reports/daily", tenant: "acme").job
         #expect(job.spec.timeout == .seconds(60) && job.spec.flow.pool == "db")
         #expect(
-            await declaring(["reports/daily": granted.with(["priority": 9])])
+            await refusalOfDeclaring(["reports/daily": granted.with(["priority": 9])])
                 .contains("priority only for the app's own pools")
         )
     }
@@ -128,7 +139,7 @@ import Vocabulary
     func `is restricted in the same way by every kind of edit`(spec: Value) async throws {
         let operations = shop.operations
         let name = "billing/y"
-        try await shop.make(name, spec)
+        try await shop.makeJob(name, spec)
         _ = try await operations.jobs.replace(
             name,
             with: ["shell": "true"],
@@ -137,25 +148,27 @@ import Vocabulary
         )
         let patch = Value.object(["shell": .null]).with(spec.object ?? [:])
         let refusals = [
-            await refusal { try await operations.jobs.add("billing/z", spec, as: editor) },
-            await refusal { try await operations.jobs.add("billing/z", spec, as: editor, .dryRun) },
+            await refusal { try await operations.jobs.add("billing/z", spec, as: appEditor) },
+            await refusal {
+                try await operations.jobs.add("billing/z", spec, as: appEditor, .dryRun)
+            },
             await refusal {
                 try await operations.jobs.replace(
                     name,
                     with: spec,
                     expecting: .anything,
-                    as: editor
+                    as: appEditor
                 )
             },
-            await patching(name, patch, as: editor),
-            await refusal { try await operations.jobs.rollBack(name, to: "1", as: editor) },
+            await refusalOfPatching(name, patch, as: appEditor),
+            await refusal { try await operations.jobs.rollBack(name, to: "1", as: appEditor) },
             await refusal {
-                try await operations.foreignJobs.putForeignJob("billing/z", spec, as: editor)
+                try await operations.foreignJobs.putForeignJob("billing/z", spec, as: appEditor)
             },
             await refusal {
                 try await operations.manifests.apply(
                     [["name": .string(name), "spec": spec]],
-                    as: editor
+                    as: appEditor
                 )
             },
         ]
@@ -163,29 +176,36 @@ import Vocabulary
     }
 
     @Test func `cannot feed another app through a job that has its name`() async throws {
-        try await shop.make("billing/y", ["worker": ["app": "hr", "handler": "count"]])
+        try await shop.makeJob("billing/y", ["worker": ["app": "hr", "handler": "count"]])
         #expect(
-            await patching("billing/y", ["worker": ["handler": "erase"]], as: editor)
+            await refusalOfPatching("billing/y", ["worker": ["handler": "erase"]], as: appEditor)
                 .contains("for the app hr")
         )
         #expect(
-            await refusal { try await shop.operations.pauses.pause("billing/y", as: editor) } == ""
+            await refusal { try await shop.operations.pauses.pause("billing/y", as: appEditor) }
+                == ""
         )
     }
 
     @Test func `cannot take away what an editor has granted`() async throws {
         let name = "billing/pay"
         let granted: Value = ["after": "payroll", "pool": "db", "priority": 3]
-        #expect(await declaring([name: [:]]) == "")
-        #expect(await patching(name, granted, as: .editor) == "")
-        #expect(await declaring([name: granted]) == "")
+        #expect(await refusalOfDeclaring([name: [:]]) == "")
+        #expect(await refusalOfPatching(name, granted, as: .editor) == "")
+        #expect(await refusalOfDeclaring([name: granted]) == "")
         let loosened: Value = ["after": ["payroll": "ended"]]
         #expect(
-            await declaring([name: granted.with(loosened.object ?? [:])]).contains("depends on")
+            await refusalOfDeclaring([name: granted.with(loosened.object ?? [:])]).contains(
+                "depends on"
+            )
         )
         let patches: [Value] = [loosened, ["after": .null], ["pool": "billing/db"]]
         for patch in patches {
-            #expect(await patching(name, patch, as: editor).contains("a token of the app billing"))
+            #expect(
+                await refusalOfPatching(name, patch, as: appEditor).contains(
+                    "a token of the app billing"
+                )
+            )
         }
         let omitted = try await shop.operations.apps.declare(
             [["name": .string(name)]],
@@ -198,14 +218,14 @@ import Vocabulary
         let flow = try await shop.operations.editor.job(name, tenant: "acme").job.spec.flow
         #expect(flow.after == ["payroll": .succeeded])
         #expect(flow.pool == "db" && flow.priority == 3)
-        #expect(await declaring([name: granted]) == "")
+        #expect(await refusalOfDeclaring([name: granted]) == "")
     }
 
     @Test func `can edit its own entries in after, and keeps those of an editor`() async throws {
         let name = "billing/pay"
         func declare(after own: String) async throws -> Set<String> {
             #expect(
-                await declaring([
+                await refusalOfDeclaring([
                     "load": [:], "fetch": [:], name: ["after": .string(own), "schedule": "@daily"],
                 ]) == ""
             )
@@ -214,13 +234,13 @@ import Vocabulary
             )
         }
         #expect(try await declare(after: "load") == ["load"])
-        #expect(await patching(name, ["after": ["load", "payroll"]], as: .editor) == "")
+        #expect(await refusalOfPatching(name, ["after": ["load", "payroll"]], as: .editor) == "")
         #expect(try await declare(after: "load") == ["load", "payroll"])
         #expect(try await declare(after: "fetch") == ["fetch", "payroll"])
     }
 
     @Test func `cannot keep following a job that an editor takes over`() async throws {
-        #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        #expect(await refusalOfDeclaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
         let problem = await #expect(throws: Problem.self) {
             try await shop.operations.jobs.replace(
@@ -231,17 +251,17 @@ import Vocabulary
             )
         }
         #expect(problem?.detail.contains("results: listen") == true)
-        #expect(await patching("wages", ["owner": "li"], as: .editor) == "")
-        #expect(await patching("listen", ["after": .null], as: .editor) == "")
+        #expect(await refusalOfPatching("wages", ["owner": "li"], as: .editor) == "")
+        #expect(await refusalOfPatching("listen", ["after": .null], as: .editor) == "")
         _ = try await shop.operations.manifests.apply(theirs, as: .editor)
-        #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        #expect(await refusalOfDeclaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let listen = try await shop.operations.editor.job("listen", tenant: "acme").job
         #expect(listen.spec.flow.after.isEmpty)
     }
 
     @Test func `ends only its own executor's run, also of a deleted job`() async throws {
         let operations = shop.operations
-        let job = try await shop.make("sweep", ["executor": ["app": "hr", "handler": "sweep"]])
+        let job = try await shop.makeJob("sweep", ["executor": ["app": "hr", "handler": "sweep"]])
         _ = try await operations.runs.start("sweep", as: .editor)
         let start = try #require(await shop.store.pendingStarts(of: job.uid).first)
         let id = try await shop.claim(start).grant.run
@@ -254,24 +274,26 @@ import Vocabulary
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         _ = try await operations.jobs.remove("sweep", expecting: .anything, as: .editor)
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
-        #expect(await declaring(["sweep": [:]]) == "")
+        #expect(await refusalOfDeclaring(["sweep": [:]]) == "")
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
     }
 
     @Test func `changes no other object`() async {
         let operations = shop.operations
         let refusals = [
-            await patching("payroll", ["owner": "me"], as: editor),
-            await refusal { try await operations.jobs.add("bare", ["shell": "true"], as: editor) },
+            await refusalOfPatching("payroll", ["owner": "me"], as: appEditor),
             await refusal {
-                try await operations.jobs.remove("payroll", expecting: .anything, as: editor)
+                try await operations.jobs.add("bare", ["shell": "true"], as: appEditor)
+            },
+            await refusal {
+                try await operations.jobs.remove("payroll", expecting: .anything, as: appEditor)
             },
             await refusal {
                 try await operations.manifests.remove(
                     .pool,
                     "billing/db",
                     expecting: .anything,
-                    as: editor,
+                    as: appEditor,
                     .once
                 )
             },
@@ -293,7 +315,7 @@ import Vocabulary
             )
         }
         // A hook lets anybody with its secret start the job.
-        #expect(try refused(editor) == ["later", "hook"])
+        #expect(try refused(appEditor) == ["later", "hook"])
         #expect(
             try refused(worker) == [
                 "later", "shell", "http", "sql", "message", "approval", "executor", "ping",

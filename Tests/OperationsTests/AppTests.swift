@@ -89,7 +89,7 @@ import Vocabulary
     }
 
     @Test func `are all that its token can write`() async throws {
-        try await shop.make("theirs")
+        try await shop.makeJob("theirs")
         for (specs, app) in [
             (["theirs": [:]], "billing"), (["a": ["shell": "id"]], "billing"),
             (["a": ["worker": ["app": "shop"]]], "billing"), (["a": [:]], "shop"),
@@ -108,7 +108,8 @@ import Vocabulary
             ]
         )
         #expect(
-            try await shop.pause(of: "b")?.until == nil && shop.fleet.words.last == "changed a b"
+            try await shop.pause(of: "b")?.until == nil
+                && shop.fleet.notifications.last == "changed a b"
         )
         _ = try await shop.operations.apps.setPaused(false, app: "billing", as: .editor)
         let later = ServiceFixture.start.advanced(by: .seconds(1))
@@ -135,6 +136,7 @@ import Vocabulary
 
     @Test func `keep the numbers that XXL-JOB's scripts know them by`() async throws {
         let apps = shop.operations.apps.registry
+        // A name gets the number that it asks for, unless it has one already or that one is taken.
         #expect(try await apps.numbers(of: ["a": nil, "b": 1], in: "acme") == ["a": 2, "b": 1])
         #expect(
             try await apps.numbers(of: ["a": 7, "c": 1], in: "acme") == ["a": 2, "b": 1, "c": 3]

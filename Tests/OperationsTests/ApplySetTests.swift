@@ -161,7 +161,7 @@ extension ManifestKind {
         try await apply([job("a")], SetAssignment("shop"))
         let operations = fixture.operations
         _ = try await operations.pauses.pause("a", reason: "disk", until: nil, as: .editor)
-        try await fixture.make("b", ["shell": "true", "after": "a"])
+        try await fixture.makeJob("b", ["shell": "true", "after": "a"])
         _ = try await operations.jobs.replace(
             "a",
             with: ["shell": "false"],

@@ -15,10 +15,10 @@ import Vocabulary
 
     init() async throws {
         shop = try ServiceFixture()
-        try await shop.make("build", ["shell": "true"])
-        try await shop.make("sign-off", ["after": "build", "approval": ["by": ["ada"]]])
-        try await shop.make("release", ["after": "sign-off", "shell": "true"])
-        try await shop.make("announce", ["after": "release", "shell": "true"])
+        try await shop.makeJob("build", ["shell": "true"])
+        try await shop.makeJob("sign-off", ["after": "build", "approval": ["by": ["ada"]]])
+        try await shop.makeJob("release", ["after": "sign-off", "shell": "true"])
+        try await shop.makeJob("announce", ["after": "release", "shell": "true"])
     }
 
     /// Has a node run what waits of the job `name`, to the end `state`.
@@ -59,8 +59,8 @@ import Vocabulary
     }
 
     @Test func `needs an approver of each approval before it`() async throws {
-        try await shop.make("audit", ["after": "build", "approval": ["by": ["bo"]]])
-        try await shop.make("pay", ["after": ["audit", "sign-off"], "shell": "true"])
+        try await shop.makeJob("audit", ["after": "build", "approval": ["by": ["bo"]]])
+        try await shop.makeJob("pay", ["after": ["audit", "sign-off"], "shell": "true"])
         #expect(await refusal { try await operations.runs.start("pay", as: ada) }.contains("audit"))
         #expect(
             await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off")
@@ -68,15 +68,18 @@ import Vocabulary
     }
 
     @Test func `needs an approver of an approval behind another, too`() async throws {
-        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
-        try await shop.make("pay", ["after": "audit", "shell": "true"])
+        try await shop.makeJob("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        try await shop.makeJob("pay", ["after": "audit", "shell": "true"])
         #expect(
             await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off")
         )
     }
 
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
-        try await shop.make("pay", ["after": "sign-off", "schedule": "@hourly", "shell": "true"])
+        try await shop.makeJob(
+            "pay",
+            ["after": "sign-off", "schedule": "@hourly", "shell": "true"]
+        )
         let options = BackfillOptions(
             from: ServiceFixture.start.advanced(by: .seconds(-7_200)),
             to: ServiceFixture.start
@@ -104,8 +107,9 @@ import Vocabulary
                 try await operations.repairs.retry(release, isAgain: end == .succeeded, as: bo)
             } != ""
         )
-        let ofChain = await refusal { try await operations.runs.retryChain(of: first, as: bo) }
-        #expect(ofChain.isEmpty == (end == .succeeded))
+        let chainRefusal = await refusal { try await operations.runs.retryChain(of: first, as: bo) }
+        // A chain that has succeeded has nothing to retry, so nothing is refused.
+        #expect(chainRefusal.isEmpty == (end == .succeeded))
         #expect(await waiting() == before)
         #expect(
             await refusal {
@@ -123,8 +127,8 @@ import Vocabulary
     }
 
     @Test func `can be retried by anybody if it is an approval after granted ones`() async throws {
-        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
-        try await shop.make("pay", ["after": "audit", "shell": "true"])
+        try await shop.makeJob("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        try await shop.makeJob("pay", ["after": "audit", "shell": "true"])
         _ = try await operations.runs.start("build", as: bo)
         try await run("build", to: .succeeded)
         try await run("sign-off", to: .succeeded)
@@ -134,7 +138,7 @@ import Vocabulary
     }
 
     @Test func `cannot be retried to bypass an approval that was never granted`() async throws {
-        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        try await shop.makeJob("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         _ = try await operations.runs.start("audit", as: ada)
         let refused = try await run("audit", to: .failed)
         #expect(
@@ -154,9 +158,9 @@ import Vocabulary
     }
 
     @Test func `lets anybody retry a job beside an approval that still waits`() async throws {
-        try await shop.make("prepare", ["after": "build", "shell": "true"])
-        try await shop.make("deploy", ["after": ["sign-off", "prepare"], "shell": "true"])
-        try await shop.make("notify", ["after": "deploy", "shell": "true"])
+        try await shop.makeJob("prepare", ["after": "build", "shell": "true"])
+        try await shop.makeJob("deploy", ["after": ["sign-off", "prepare"], "shell": "true"])
+        try await shop.makeJob("notify", ["after": "deploy", "shell": "true"])
         _ = try await operations.runs.start("build", as: bo)
         try await run("build", to: .succeeded)
         _ = try await operations.repairs.retry(try await run("prepare", to: .failed), as: bo)

@@ -26,7 +26,7 @@ import Vocabulary
         }
     }
 
-    private func bringing(_ names: [String]) -> Value {
+    private func taskWithFiles(_ names: [String]) -> Value {
         let files = Dictionary(uniqueKeysWithValues: names.map { ($0, Value.string("")) })
         return ["command": "true", "files": .object(files)]
     }
@@ -48,13 +48,13 @@ import Vocabulary
         String(repeating: "é", count: 128),
     ])
     func `is refused if a file name is unsafe, reserved or too long`(name: String) async {
-        #expect(await faults(bringing([name])).hasPrefix("#/shell/files/"))
+        #expect(await faults(taskWithFiles([name])).hasPrefix("#/shell/files/"))
     }
 
     @Test func `may have folders, but no file in the place of one`() async {
-        #expect(await faults(bringing(["a/b", "a/c", "ab", "..a", "1/2/3/4/5/6/7/8"])) == "")
+        #expect(await faults(taskWithFiles(["a/b", "a/c", "ab", "..a", "1/2/3/4/5/6/7/8"])) == "")
         #expect(
-            await faults(bringing(["a", "a.txt", "a/b/c"]))
+            await faults(taskWithFiles(["a", "a.txt", "a/b/c"]))
                 == #"#/shell/files/a: this file's name is also a folder in the path of "#
                 + #"another file, "a/b/c"; "#
                 + "rename one of the two"
@@ -66,10 +66,11 @@ import Vocabulary
             let text = String(repeating: "x", count: bytes)
             return ["script": Self.script, "files": ["name": .string(text)]]
         }
+        // The limit is 256 KiB, of which the script takes 10 bytes and the file's name 4.
         #expect(await faults(task(262_144 - 10 - 4)) == "")
         #expect(await faults(task(262_144 - 10 - 3)).contains("total 262145 bytes"))
-        #expect(await faults(bringing((1...100).map(String.init))) == "")
-        #expect(await faults(bringing((0...100).map(String.init))).contains("at most 100"))
+        #expect(await faults(taskWithFiles((1...100).map(String.init))) == "")
+        #expect(await faults(taskWithFiles((0...100).map(String.init))).contains("at most 100"))
     }
 
     @Test func `has a script in place of a command and its shell`() async {
@@ -96,11 +97,11 @@ import Vocabulary
     }
 
     @Test func `waits for the last member of release 0.2.0`() async throws {
-        try await shop.make("earlier", ["shell": ["script": Self.script]])
+        try await shop.makeJob("earlier", ["shell": ["script": Self.script]])
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        for task in [["script": Self.script], bringing(["a"])] {
+        for task in [["script": Self.script], taskWithFiles(["a"])] {
             let problem = await #expect(throws: Problem.self) {
-                try await shop.make("new", ["shell": task])
+                try await shop.makeJob("new", ["shell": task])
             }
             #expect(problem?.hint == "Update n2 first")
         }

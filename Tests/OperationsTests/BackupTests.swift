@@ -26,7 +26,7 @@ import Vocabulary
     @Test func `hold every skip once, also of a job that has more than a page`() async throws {
         var all: [RunEvent] = []
         for (name, count) in [("a", Int64(2_000)), ("b", 3), ("c", 1_001)] {
-            let job = try await old.make(name)
+            let job = try await old.makeJob(name)
             for number in 1...count {
                 let range = SkipRange(
                     from: Instant(unixSeconds: number - 1),
@@ -50,7 +50,7 @@ import Vocabulary
     }
 
     @Test func `hold an instant that waits in a queue as skipped`() async throws {
-        let job = try await old.make("a", ["shell": "true", "overlap": "queue"])
+        let job = try await old.makeJob("a", ["shell": "true", "overlap": "queue"])
         let session = try await old.claim(old.operations.runs.start("a", as: .editor)).session
         let due = ServiceFixture.start.advanced(by: .milliseconds(1))
         let run = PlannedRun(scheduledTime: due, run: RunID("queued"), cause: .schedule)
@@ -67,11 +67,11 @@ import Vocabulary
     }
 
     @Test func `bring the calendar of a job that was made meanwhile`() async throws {
-        try await old.make("a")
+        try await old.makeJob("a")
         let start = try await backup.begin().revision
         let first = try await backup.objects(after: nil, since: start)
         _ = try await old.operations.calendars.put("days", [:], expecting: .absent, as: .editor)
-        try await old.make(
+        try await old.makeJob(
             "b",
             ["shell": "true", "schedule": "0 * * * *", "calendar": ["except": ["days"]]]
         )
@@ -81,7 +81,7 @@ import Vocabulary
 
     @Test func `bring the channel of a job and of a policy that were made meanwhile`() async throws
     {
-        try await old.make("a")
+        try await old.makeJob("a")
         let start = try await backup.begin().revision
         let first = try await backup.objects(after: nil, since: start)
         let mail: Value = ["type": "sendmail", "to": "ops@example.org"]
@@ -99,13 +99,13 @@ import Vocabulary
     @Test func `go on after an interruption, and undo nothing that was done meanwhile`()
         async throws
     {
-        for name in ["a", "b", "c"] { try await old.make(name) }
+        for name in ["a", "b", "c"] { try await old.makeJob(name) }
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         try await restore.begin(mark)
         _ = try await restore.add([objects[0]], from: mark)
         let run = try await new.claim(new.operations.runs.start("a", as: .editor)).grant.run
-        let own = try await new.make("b")
+        let own = try await new.makeJob("b")
         try await restore.begin(mark)
         #expect(try await restore.add(objects, from: mark) == [own.key])
         #expect(await new.store.run(run)?.state == .open)
@@ -116,7 +116,7 @@ import Vocabulary
     @Test func `restore deleted jobs, but not of a removed tenant of the same name`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         for name in ["former", "own"] {
-            try await old.make(name)
+            try await old.makeJob(name)
             _ = try await old.operations.jobs.remove(name, expecting: .anything, as: .editor)
             if name == "former" { try await old.operations.tenants.removeTenant(as: root) }
         }
@@ -146,7 +146,7 @@ import Vocabulary
     }
 
     @Test func `suggest no backfill beyond their commit when they are sent again`() async throws {
-        try await old.make("a")
+        try await old.makeJob("a")
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         let shop = try ServiceFixture(storeFollowsClock: true)

@@ -19,10 +19,11 @@ import Vocabulary
     func `ends with its last attempt`(ends: [RunState], cancels: Bool, state: String) async throws {
         let shop = try ServiceFixture(storeFollowsClock: true)
         let runs = shop.operations.runs
-        try await shop.make("a", ["worker": task, "retries": 1])
+        try await shop.makeJob("a", ["worker": task, "retries": 1])
         let time = try await runs.startFromCode("a", as: worker).key.scheduledTime
         for end in ends {
-            try await shop.pass(end)
+            try await shop.runNext(end)
+            // The fixture delays a retry by 60 seconds.
             shop.clock.advance(by: .seconds(61))
         }
         if cancels { _ = try await runs.cancelStarts(of: "a", as: .editor) }
@@ -36,17 +37,17 @@ import Vocabulary
 
     @Test func `skips no approval, even one that anybody may give`() async throws {
         let shop = try ServiceFixture()
-        try await shop.make("sign-off", ["approval": [:]])
-        try await shop.make("a", ["worker": task, "after": ["sign-off"]])
+        try await shop.makeJob("sign-off", ["approval": [:]])
+        try await shop.makeJob("a", ["worker": task, "after": ["sign-off"]])
         let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
         #expect(why.contains("after an approval") && !why.contains("sign-off"))
     }
 
     @Test func `skips only jobs of its own app`() async throws {
         let shop = try ServiceFixture()
-        try await shop.make("backup")
-        try await shop.make("a", ["worker": task, "after": ["backup"]])
-        try await shop.make("b", ["worker": task, "after": ["a"]])
+        try await shop.makeJob("backup")
+        try await shop.makeJob("a", ["worker": task, "after": ["backup"]])
+        try await shop.makeJob("b", ["worker": task, "after": ["a"]])
         let why = await refusal { try await shop.operations.runs.startFromCode("a", as: worker) }
         #expect(why.contains("outside its app") && !why.contains("backup"))
         _ = try await shop.operations.runs.startFromCode("b", as: worker)
@@ -55,7 +56,7 @@ import Vocabulary
     @Test func `is recognized when it is repeated in a pause`() async throws {
         let shop = try ServiceFixture()
         let (runs, id) = (shop.operations.runs, RequestID("once"))
-        try await shop.make("a", ["worker": task])
+        try await shop.makeJob("a", ["worker": task])
         let first = try await runs.startFromCode("a", as: worker, id)
         _ = try await shop.operations.apps.setPaused(true, app: "billing", as: .editor)
         #expect(try await runs.startFromCode("a", as: worker, id).key == first.key)

@@ -11,7 +11,7 @@ import Vocabulary
 
     /// Declares each of `hours` once a minute; returns the job's hour after each declaration.
     @discardableResult
-    private func run(_ hours: [Int], minutes: Int = 1, build: Int = 0) async throws -> [Int] {
+    private func declare(_ hours: [Int], minutes: Int = 1, build: Int = 0) async throws -> [Int] {
         var seen: [Int] = []
         for _ in 0..<minutes {
             for hour in hours {
@@ -35,41 +35,42 @@ import Vocabulary
         try await shop.operations.rejections.listedRefusals().map(\.reason.code)
     }
 
+    /// `count` processes declare the hours 1 to `count`, and then only the hour `left` remains.
     @Test(arguments: [2, 20], [1, 2])
     func `keeps its earlier spec, and is listed until one is left`(
         count: Int,
         left: Int
     ) async throws {
-        try await run(Array(1...count))
-        #expect(try await Set(run(Array(1...count), minutes: 11)) == [1])
+        try await declare(Array(1...count))
+        #expect(try await Set(declare(Array(1...count), minutes: 11)) == [1])
         #expect(try await listed() == ["job-contested"])
         #expect(
             try await shop.operations.rejections.listedRefusals().first?.summary.code
                 == "app-contested"
         )
-        #expect(try await run([left], minutes: 2).last == left)
+        #expect(try await declare([left], minutes: 2).last == left)
         #expect(try await listed() == [])
     }
 
     @Test func `follows restarts and a rollback at once`() async throws {
-        #expect(try await run([1, 2, 1, 3, 4]) == [1, 2, 1, 3, 4])
+        #expect(try await declare([1, 2, 1, 3, 4]) == [1, 2, 1, 3, 4])
     }
 
     @Test func `follows a rolling deploy, and is not listed`() async throws {
-        try await run([1, 2], minutes: 8)
+        try await declare([1, 2], minutes: 8)
         #expect(try await listed() == [])
-        #expect(try await run([2], minutes: 3) == [1, 2, 2])
+        #expect(try await declare([2], minutes: 3) == [1, 2, 2])
     }
 
     @Test func `follows a higher build at once`() async throws {
-        try await run([1, 2], minutes: 12)
-        #expect(try await run([2], build: 1) == [2])
+        try await declare([1, 2], minutes: 12)
+        #expect(try await declare([2], build: 1) == [2])
         #expect(try await listed() == [])
     }
 
     @Test(arguments: [false, true])
     func `reports the fields it keeps, but none for the only worker`(isOnly: Bool) async throws {
-        try await run([1, 2, 1])
+        try await declare([1, 2, 1])
         let answer = try await shop.operations.apps.declare(
             [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],
             of: "billing",
@@ -82,13 +83,14 @@ import Vocabulary
         #expect(answer.results.first?.action.known == (isOnly ? .update : .unchanged))
     }
 
+    /// `back` has the hours that are declared after the outage, and `end` is the job's last hour.
     @Test(arguments: [([2, 1], 1), ([2], 2)])
     func `stays contested over an outage, if both sides return`(back: [Int], end: Int) async throws
     {
-        try await run([1, 2], minutes: 2)
+        try await declare([1, 2], minutes: 2)
         shop.clock.advance(by: .seconds(300))
-        #expect(try await Set(run(back)) == [1])
+        #expect(try await Set(declare(back)) == [1])
         shop.clock.advance(by: .seconds(300))
-        #expect(try await run([2]) == [end])
+        #expect(try await declare([2]) == [end])
     }
 }

@@ -18,6 +18,7 @@ import Vocabulary
         WorkerView { ($0.name, $0.state) = (name, OpenEnum(state)) }
     }
 
+    /// Declares `specs` as `process`; the processes `live` and the workers `newer` count as alive.
     @discardableResult
     private func declare(
         _ specs: [String: Value],
@@ -59,6 +60,7 @@ import Vocabulary
     @Test func `keep a former name from other apps for as long as it forwards`() async throws {
         try await declare(["pay": ["timers": [:]]])
         try await declare(["settle": ["timers": [:]]], build: 1, formerly: ["settle": ["pay"]])
+        /// Declares `item` for the app `payroll`, and returns whether a job `pay` exists then.
         func take(_ item: Value) async throws -> Bool {
             _ = try? await shop.operations.apps.declare(
                 [item],
@@ -80,18 +82,20 @@ import Vocabulary
     @Test(arguments: 0..<5 as Range<UInt64>)
     func `change a job exactly when no live process owns it`(seed: UInt64) async throws {
         var dice = SeededGenerator(seed: seed)
+        // Up to four live processes each declare their own hour. The job keeps its hour for as long
+        // as a live process has declared that hour.
         var hours: [String: Int] = [:]
-        var owners: Set<String> = []
-        var expected = 0
+        var declarers: Set<String> = []
+        var expectedHour = 0
         for step in 0..<60 {
             if hours.count < 4 { hours["p\(step)"] = Int.random(in: 1...3, using: &dice) }
             let process = try #require(hours.keys.sorted().randomElement(using: &dice))
             let hour = try #require(hours[process])
             let spec: Value = ["schedule": .string("0 \(hour) * * *")]
             try await declare(["j": spec], by: process, beside: Array(hours.keys))
-            if !owners.contains(where: { hours[$0] == expected }) { expected = hour }
-            owners.insert(process)
-            #expect(try await job("j").job.spec.schedule == "0 \(expected) * * *")
+            if !declarers.contains(where: { hours[$0] == expectedHour }) { expectedHour = hour }
+            declarers.insert(process)
+            #expect(try await job("j").job.spec.schedule == "0 \(expectedHour) * * *")
             if Int.random(in: 0..<5, using: &dice) == 0 { hours[process] = nil }
             shop.clock.advance(by: .seconds(2))
         }
@@ -144,6 +148,7 @@ import Vocabulary
             _ = log.settle(code, as: .applied, at: now)
             if log != before { writes += 1 }
         }
+        // Two minutes pass, and the writes in each are bounded by the log's limit on senders.
         #expect(writes <= 2 * (DeclarationLog.senderLimit + 2))
         #expect(DeclarationLog(lenient: log.encoded) == log)
         let rival = Declaration(app: "x", build: 0, process: "laptop", id: "2")
@@ -220,7 +225,7 @@ import Vocabulary
 
     @Test(arguments: [("mine", "theirs"), ("shop/mine", "own")])
     func `rename nothing into or out of their app`(name: String, former: String) async throws {
-        try await shop.make("theirs")
+        try await shop.makeJob("theirs")
         try await declare(["own": [:]])
         let problem = await #expect(throws: Problem.self) {
             try await declare([name: [:]], formerly: [name: [.string(former)]])
@@ -230,6 +235,7 @@ import Vocabulary
     }
 
     @Test func `keep a new payload from older builds, until a rollback`() async throws {
+        // `needed` is the lowest build of a worker that may run the job after that declaration.
         let steps: [(build: Int, payload: Value, needed: Int, action: DeclarationView.Action)] = [
             (1, .null, 0, .create), (2, .null, 0, .unchanged), (4, "x", 4, .update),
             (5, "x", 4, .unchanged), (3, "x", 3, .update), (2, .null, 2, .update),
@@ -247,6 +253,7 @@ import Vocabulary
         if case .worker(let task) = try await job(name).job.spec.task { task } else { nil }
     }
 
+    /// A newer worker has `handler`; after `wait` seconds build 1 declares, and `build` wins.
     @Test(arguments: [("j", 20, 2), ("web", 5, 2), ("web", 20, 1)])
     func `take over a job that no newer worker runs`(
         handler: String,
@@ -310,7 +317,7 @@ import Vocabulary
 
     @Test(arguments: [("close", false), ("ops/close", false), ("ops/close", true)])
     func `rename no job of an editor`(name: String, isDeclared: Bool) async throws {
-        try await shop.make(name, ["worker": ["app": "billing", "handler": "close"]])
+        try await shop.makeJob(name, ["worker": ["app": "billing", "handler": "close"]])
         if isDeclared { try await declare([name: ["worker": ["handler": "close"]]]) }
         let problem = await #expect(throws: Problem.self) {
             try await declare(["mine": [:]], formerly: ["mine": [.string(name)]])

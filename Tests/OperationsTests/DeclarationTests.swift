@@ -18,9 +18,11 @@ import Vocabulary
         worker.app = "billing"
     }
 
-    /// Has each of `living` declare in turn, once a minute; answers the jobs that were ever paused.
+    /// Has each of `living` declare its jobs once a minute.
+    ///
+    /// Returns the letters of the jobs that were paused at any time meanwhile.
     @discardableResult
-    private func run(_ living: Process..., minutes: Int = 1) async throws -> String {
+    private func declareInTurn(_ living: Process..., minutes: Int = 1) async throws -> String {
         var seen: Set<Character> = []
         for _ in 0..<minutes {
             for (jobs, build) in living {
@@ -46,13 +48,13 @@ import Vocabulary
 
     @Test(arguments: ["b", "", "as", "s"], [0, 7])
     func `leave each other's jobs alone`(other: String, build: Int) async throws {
-        #expect(try await run(("acs", build), (other, build), minutes: 6) == "")
+        #expect(try await declareInTurn(("acs", build), (other, build), minutes: 6) == "")
     }
 
     @Test(arguments: [("b", 7), ("", 7), ("s", 7)])
     func `keep the jobs of a stopped peer of their build`(other: String, build: Int) async throws {
-        try await run(("as", build), (other, build))
-        #expect(try await run((other, build), minutes: 10) == "")
+        try await declareInTurn(("as", build), (other, build))
+        #expect(try await declareInTurn((other, build), minutes: 10) == "")
     }
 
     @Test func `declare their jobs although a timer that waits will fail by it`() async throws {
@@ -79,65 +81,65 @@ import Vocabulary
     }
 
     @Test func `keep each other's jobs while a new build starts them one by one`() async throws {
-        try await run(("as", 1), ("bs", 1), ("", 1))
-        #expect(try await run(("", 2), ("bs", 2), minutes: 2) == "")
-        #expect(try await run(("", 2), ("bs", 2), ("as", 2), minutes: 5) == "")
+        try await declareInTurn(("as", 1), ("bs", 1), ("", 1))
+        #expect(try await declareInTurn(("", 2), ("bs", 2), minutes: 2) == "")
+        #expect(try await declareInTurn(("", 2), ("bs", 2), ("as", 2), minutes: 5) == "")
     }
 
     @Test func `keep the jobs of an older build for as long as it declares them`() async throws {
-        try await run(("a", 1), ("b", 1))
-        #expect(try await run(("b", 2), ("a", 1), minutes: 6) == "")
+        try await declareInTurn(("a", 1), ("b", 1))
+        #expect(try await declareInTurn(("b", 2), ("a", 1), minutes: 6) == "")
         // All nodes are down for an hour.
         shop.clock.advance(by: .seconds(3_600))
-        #expect(try await run(("b", 2), ("a", 1), minutes: 2) == "")
-        #expect(try await run(("b", 2), minutes: 4) == "a")
+        #expect(try await declareInTurn(("b", 2), ("a", 1), minutes: 2) == "")
+        #expect(try await declareInTurn(("b", 2), minutes: 4) == "a")
     }
 
     @Test func `pause at once what the next build of the same process drops`() async throws {
-        try await run(("ab", 1), ("c", 1))
-        #expect(try await run(("ad", 2), ("ab", 1)) == "b")
-        #expect(try await run(("ad", 2), ("c", 2), minutes: 5) == "b")
+        try await declareInTurn(("ab", 1), ("c", 1))
+        #expect(try await declareInTurn(("ad", 2), ("ab", 1)) == "b")
+        #expect(try await declareInTurn(("ad", 2), ("c", 2), minutes: 5) == "b")
         // A rollback.
-        try await run(("ab", 1), ("c", 1))
+        try await declareInTurn(("ab", 1), ("c", 1))
         #expect(try await paused() == "d")
     }
 
     @Test(arguments: ["", "b"])
     func `pause after three minutes what no process of a new build names`(next: String) async throws
     {
-        try await run(("a", 1))
-        #expect(try await run((next, 2), minutes: 3) == "")
-        #expect(try await run((next, 2)) == "a")
-        try await run(("a", 2))
+        try await declareInTurn(("a", 1))
+        #expect(try await declareInTurn((next, 2), minutes: 3) == "")
+        #expect(try await declareInTurn((next, 2)) == "a")
+        try await declareInTurn(("a", 2))
         #expect(try await paused() == "")
     }
 
     @Test func `pause what an app without build numbers has dropped`() async throws {
-        try await run(("ab", 0), ("c", 0))
-        #expect(try await run(("a", 0), ("c", 0), minutes: 4) == "b")
+        try await declareInTurn(("ab", 0), ("c", 0))
+        #expect(try await declareInTurn(("a", 0), ("c", 0), minutes: 4) == "b")
     }
 
     @Test(arguments: ["b", ""])
     func `pause the only job of such an app once it is renamed or gone`(next: String) async throws {
-        try await run(("a", 0))
-        #expect(try await run((next, 0), minutes: 2) == "")
-        #expect(try await run((next, 0), minutes: 2) == "a")
-        try await run(("a", 0))
+        try await declareInTurn(("a", 0))
+        #expect(try await declareInTurn((next, 0), minutes: 2) == "")
+        #expect(try await declareInTurn((next, 0), minutes: 2) == "a")
+        try await declareInTurn(("a", 0))
         #expect(try await paused() == "")
     }
 
     @Test func `do not bring back a job of the other that somebody has deleted`() async throws {
-        try await run(("a", 1), ("b", 1))
+        try await declareInTurn(("a", 1), ("b", 1))
         _ = try await shop.operations.jobs.remove("a", expecting: .anything, as: .editor)
-        try await run(("b", 1), ("a", 1))
+        try await declareInTurn(("b", 1), ("a", 1))
         #expect(try await shop.operations.apps.jobs(in: "acme") { _ in true }.count == 1)
     }
 
     @Test func `continue from the records of a node that did not track sets`() async throws {
-        try await run(("ab", 1))
+        try await declareInTurn(("ab", 1))
         try await Ledger(shop.store).post([.remove("worker-sets/acme billing")])
-        #expect(try await run(("c", 1), minutes: 5) == "")
-        #expect(try await run(("a", 2), ("c", 2)) == "b")
+        #expect(try await declareInTurn(("c", 1), minutes: 5) == "")
+        #expect(try await declareInTurn(("a", 2), ("c", 2)) == "b")
     }
 
     @Test func `write nothing when they repeat within half a minute what they have said`() {
@@ -152,6 +154,7 @@ import Vocabulary
         var sets = DeclaredSets(nil)
         for number in 0..<50 { sets.declare(["job-\(number)"], of: 1, at: ServiceFixture.start) }
         #expect(sets.names.count == 50)
+        // At most 32 sets are tracked separately.
         #expect(sets.value.items("sets").count == 32)
     }
 }

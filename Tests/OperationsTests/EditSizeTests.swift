@@ -13,7 +13,7 @@ import Vocabulary
 
     /// Makes a job whose stored body has `bytes`, as a release without these limits would take it.
     private func make(_ name: String, _ spec: Value = [:], bytes: Int) async throws {
-        try await shop.make(name, spec.with(["shell": "true"]))
+        try await shop.makeJob(name, spec.with(["shell": "true"]))
         try await pad(name, to: bytes)
     }
 
@@ -61,6 +61,7 @@ import Vocabulary
     @Test func `counts invalid manifests too, and reading stops after 100 errors`() async throws {
         try await make("a", bytes: 1 << 20)
         let wrong = manifest("a", ["timeout": "soon"])
+        // Each manifest reads the stored job of 1 MiB, and the limit is 16 MiB.
         #expect(await refusal(Array(repeating: wrong, count: 15))?.errors.count == 15)
         #expect(await refusal(Array(repeating: wrong, count: 17))?.kind == .tooLarge)
         // What follows the hundred and first fault is not read, and so is not too large.
@@ -71,7 +72,7 @@ import Vocabulary
 
     @Test func `also caps the jobs that are read for a protocol without paging`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
-        try await shop.make("c")
+        try await shop.makeJob("c")
         let refusal = await #expect(throws: Problem.self) {
             try await operations.apps.jobs(in: "acme") { _ in true }
         }
@@ -79,8 +80,8 @@ import Vocabulary
     }
 
     @Test func `lets no graph grow beyond its limit, and lets one shrink that has`() async throws {
-        try await shop.make("a")
-        try await shop.make("b", ["shell": "true", "after": "a"])
+        try await shop.makeJob("a")
+        try await shop.makeJob("b", ["shell": "true", "after": "a"])
         // Unreadable, and so counted without being read.
         let b = try await operations.editor.job("b", tenant: "acme").record
         let body = [UInt8](repeating: 0x20, count: Limits.graphBytes + 1)
@@ -103,7 +104,7 @@ import Vocabulary
     @Test func `does not count the stored objects that it leaves as they are`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.commitBytes / 2) }
         #expect(await refusal([manifest("a"), manifest("b")]) == nil)
-        // Nobody has one object read again and again for nothing.
+        // But an object that is named several times counts.
         #expect(await refusal(Array(repeating: manifest("a"), count: 3))?.kind == .tooLarge)
     }
 
@@ -128,8 +129,8 @@ import Vocabulary
     @Test func `lets one job leave a graph, however large the neighbours that it relinks`()
         async throws
     {
-        try await shop.make("a")
-        try await shop.make("b", ["shell": "true", "after": "a"])
+        try await shop.makeJob("a")
+        try await shop.makeJob("b", ["shell": "true", "after": "a"])
         try await pad("a", to: Limits.commitBytes - 100)
         #expect(await refusal([manifest("b")]) == nil)
         #expect(try await operations.editor.job("a", tenant: "acme").job.links.followers.isEmpty)
@@ -137,7 +138,7 @@ import Vocabulary
 
     @Test func `gives a sweep only the first jobs if all of them would exceed it`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
-        for name in ["c", "d"] { try await shop.make(name) }
+        for name in ["c", "d"] { try await shop.makeJob(name) }
         let found = try await operations.editor.firstJobs(in: "acme") { _, _ in true }
         #expect(found.jobs.map(\.record.key.name) == ["a", "b", "c"])
         #expect(!found.fits)
@@ -146,7 +147,7 @@ import Vocabulary
     @Test func `pauses an app in parts where one commit does not hold its jobs`() async throws {
         let names = ["a", "b", "c", "d"]
         for name in names {
-            try await shop.make(name, ["worker": ["app": "billing", "handler": "close"]])
+            try await shop.makeJob(name, ["worker": ["app": "billing", "handler": "close"]])
         }
         for name in ["a", "b"] { try await pad(name, to: Limits.unpagedJobsBytes / 2) }
         #expect(try await operations.apps.setPaused(true, app: "billing", as: .editor) == names)
@@ -156,9 +157,9 @@ import Vocabulary
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
         async throws
     {
-        try await shop.make("a", ["shell": "echo mine", "parameters": ["n": ["default": 1]]])
+        try await shop.makeJob("a", ["shell": "echo mine", "parameters": ["n": ["default": 1]]])
         let before = try await operations.editor.job("a", tenant: "acme").job
-        try await shop.make("b", ["shell": "true", "after": "a"])
+        try await shop.makeJob("b", ["shell": "true", "after": "a"])
         let after = try await operations.editor.job("a", tenant: "acme").job
         #expect(after.spec == before.spec && Array(after.links.followers.keys) == ["b"])
         let held = try await operations.runs.graph(around: "b", as: .editor).members["a"]?.job.spec
@@ -179,6 +180,7 @@ import Vocabulary
         repeat {
             pages.append(try await backup.ledger(after: pages.last?.last ?? "").map(\.key))
         } while pages.last != [] && pages.count < 10
+        // A page of 256 KiB holds 26 of the 54 entries, and an empty page ends the list.
         #expect(pages.map(\.count) == [26, 26, 2, 0])
         #expect(pages.flatMap(\.self) == saved)
     }

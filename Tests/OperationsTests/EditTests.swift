@@ -9,7 +9,7 @@ import Vocabulary
     @Test func `without a version apply on top of concurrent edits`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        let first = try await fixture.make("a").version
+        let first = try await fixture.makeJob("a").version
         func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
             fixture.clock.interrupt {
                 _ = try? await operations.pauses.pause("a", reason: "moving", as: .editor)
@@ -22,13 +22,14 @@ import Vocabulary
             try await asReported { try await replace(.versions([first])) }
         }
         #expect(based?.kind == .changed)
+        // The job was created, paused during each of the two edits, and replaced once.
         #expect(try await replace(.present).record.version == Version(4))
         #expect(try await fixture.pause(of: "a")?.reason == "moving", "the pause was undone")
     }
 
     @Test func `with an old version are refused, and give the current version`() async throws {
         let fixture = try ServiceFixture()
-        let first = try await fixture.make("a").version
+        let first = try await fixture.makeJob("a").version
         _ = try await fixture.operations.pauses.pause("a", as: .editor)
         let problem = await #expect(throws: Problem.self) {
             try await asReported {
@@ -60,8 +61,8 @@ import Vocabulary
 
     @Test func `change nothing in a dry run, but are still validated`() async throws {
         let fixture = try ServiceFixture()
-        let made = try await fixture.make("a")
-        let words = fixture.fleet.words
+        let made = try await fixture.makeJob("a")
+        let words = fixture.fleet.notifications
         let tried = try await fixture.operations.pauses.pause(
             "a",
             reason: "x",
@@ -76,7 +77,7 @@ import Vocabulary
             .dryRun
         )
         #expect(try await fixture.operations.editor.record(made.key) == made)
-        #expect(fixture.fleet.words == words)
+        #expect(fixture.fleet.notifications == words)
         let problem = await #expect(throws: Problem.self) {
             try await fixture.operations.jobs.add("b", ["shel": "true"], as: .editor, .dryRun)
         }
@@ -102,9 +103,9 @@ import Vocabulary
 
     @Test func `notify the nodes`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         _ = try await fixture.operations.jobs.remove("a", expecting: .anything, as: .editor)
-        #expect(fixture.fleet.words == ["changed a", "changed a"])
+        #expect(fixture.fleet.notifications == ["changed a", "changed a"])
     }
 }
 
@@ -112,7 +113,7 @@ import Vocabulary
     @Test func `end by reason, and a job runs when all have ended`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         _ = try await operations.pauses.pause("a", reason: "disk", as: .editor)
         _ = try await operations.pauses.pause("a", reason: "audit", as: .editor)
         _ = try await operations.pauses.resume("a", from: "disk", as: .editor)
@@ -125,7 +126,7 @@ import Vocabulary
 
     @Test func `that would be over already are refused`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let problem = await #expect(throws: Problem.self) {
             try await fixture.operations.pauses.pause("a", until: ServiceFixture.start, as: .editor)
         }

@@ -43,24 +43,25 @@ private final class VersionStore: Sendable {
 
 @Suite struct `The former versions of a job` {
     @Test func `are each read a few times, however many pages there are`() async throws {
-        let shelf = try await VersionStore(Array(1...50))
-        #expect(try await shelf.listed(before: 51, limit: 1) == (1...50).reversed())
-        let read = shelf.entriesRead.load(ordering: .relaxed)
+        let store = try await VersionStore(Array(1...50))
+        #expect(try await store.listed(before: 51, limit: 1) == (1...50).reversed())
+        let read = store.entriesRead.load(ordering: .relaxed)
         #expect(read <= 3 * 50)
     }
 
     @Test func `are read no further than a page's bytes`() async throws {
-        let shelf = try await VersionStore(Array(1...4), bytes: PageLimits.bytes / 2)
-        #expect(try await shelf.listed(before: 5, limit: 1_000) == [4, 3, 2, 1])
-        let read = shelf.entriesRead.load(ordering: .relaxed)
+        let store = try await VersionStore(Array(1...4), bytes: PageLimits.bytes / 2)
+        #expect(try await store.listed(before: 5, limit: 1_000) == [4, 3, 2, 1])
+        let read = store.entriesRead.load(ordering: .relaxed)
+        // Three pages are needed, and each reads three entries.
         #expect(read == 3 * 3)
     }
 
     @Test(arguments: [1, 2, 1_000])
     func `are found across gaps of any length`(limit: Int) async throws {
         let numbers: [Int64] = [3, 4, 9, 1 << 40, (1 << 40) + 1]
-        let shelf = try await VersionStore(numbers)
-        #expect(try await shelf.listed(before: .max, limit: limit) == numbers.reversed())
-        #expect(try await shelf.listed(before: 3, limit: limit) == [])
+        let store = try await VersionStore(numbers)
+        #expect(try await store.listed(before: .max, limit: limit) == numbers.reversed())
+        #expect(try await store.listed(before: 3, limit: limit) == [])
     }
 }

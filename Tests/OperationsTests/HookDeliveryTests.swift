@@ -28,7 +28,7 @@ import Vocabulary
     @Test func `is read with numbers of any size, and with halves of characters`() throws {
         let text = #"{"id":12345678901234567890123,"name":"\ud83d"}"#
         #expect(
-            try setting(hook(.stripe), spec, body: text)?.key == "12345678901234567890123"
+            try timer(hook(.stripe), spec, body: text)?.key == "12345678901234567890123"
         )
     }
 
@@ -69,7 +69,8 @@ import Vocabulary
         } catch { return error.problem.reason.code }
     }
 
-    private func setting(
+    /// The timer that a delivery would set, or `nil` if it is ignored; a refusal is thrown.
+    private func timer(
         _ hook: HookSpec,
         _ spec: JobSpec,
         body: String? = nil,
@@ -90,6 +91,7 @@ import Vocabulary
         #expect(refusal(scheme, headers(scheme), body, secret: "other") == "hook-signature-wrong")
         #expect(refusal(scheme, [], body) == "hook-signature-wrong")
         #expect(refusal(scheme, [], body, secret: "") == "hook-signature-wrong")
+        // Every scheme but the token signs the body.
         #expect((refusal(scheme, headers(scheme), body + " ") == nil) == (scheme == .token))
     }
 
@@ -100,18 +102,18 @@ import Vocabulary
     }
 
     @Test func `is named by what its scheme signs`() throws {
-        #expect(try setting(hook(.stripe), spec)?.key == "evt_1")
-        #expect(try setting(hook(.standard), spec, headers: headers(.standard))?.key == "m1")
-        let first = try setting(hook(.github), spec, headers: [("X-GitHub-Delivery", "1")])
+        #expect(try timer(hook(.stripe), spec)?.key == "evt_1")
+        #expect(try timer(hook(.standard), spec, headers: headers(.standard))?.key == "m1")
+        let first = try timer(hook(.github), spec, headers: [("X-GitHub-Delivery", "1")])
         #expect(
             try first?.key
-                == setting(hook(.github), spec, headers: [("X-GitHub-Delivery", "2")])?.key
+                == timer(hook(.github), spec, headers: [("X-GitHub-Delivery", "2")])?.key
         )
         #expect(
-            try first?.key != setting(hook(.github), spec, body: "{}")?.key
+            try first?.key != timer(hook(.github), spec, body: "{}")?.key
                 && first?.data.payload == body
         )
-        #expect(throws: Problem.self) { try setting(hook(.stripe), spec, body: "{}") }
+        #expect(throws: Problem.self) { try timer(hook(.stripe), spec, body: "{}") }
     }
 
     @Test func `gives parameters, and starts nothing unless it is wanted`() throws {
@@ -120,12 +122,12 @@ import Vocabulary
         spec.flow.parameters = ["n": JobParameter()]
         hook.parameters = ["n": try #require(HookSelector("/commits/0/a~1b"))]
         hook.only = [try #require(HookSelector("/ref")): ["refs/heads/main"]]
-        #expect(try setting(hook, spec)?.data.parameters == ["n": "7"])
-        #expect(try setting(hook, spec, body: #"{"ref":"other"}"#) == nil)
-        #expect(try setting(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
-        #expect(throws: Problem.self) { try setting(hook, spec, body: "payload=%7B") }
+        #expect(try timer(hook, spec)?.data.parameters == ["n": "7"])
+        #expect(try timer(hook, spec, body: #"{"ref":"other"}"#) == nil)
+        #expect(try timer(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
+        #expect(throws: Problem.self) { try timer(hook, spec, body: "payload=%7B") }
         #expect(throws: Problem.self) {
-            try setting(hook, spec, body: #"{"ref":"refs/heads/main"}"#)
+            try timer(hook, spec, body: #"{"ref":"refs/heads/main"}"#)
         }
     }
 
@@ -134,21 +136,22 @@ import Vocabulary
         var spec = spec
         spec.flow.parameters = ["all": JobParameter()]
         hook.parameters = ["all": try #require(HookSelector("/commits/0"))]
-        #expect(try setting(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
+        #expect(try timer(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
     }
 
     @Test(arguments: [(true, true, 1 << 16), (true, false, 1 << 20), (false, true, 1 << 20)])
     func `has a limit on its body`(passesBody: Bool, hasOldMembers: Bool, limit: Int) throws {
         let hook = modified(hook(.github)) { $0.passesBody = passesBody }
         let largest = String(repeating: "x", count: limit)
-        let data = try setting(hook, spec, body: largest, hasOldMembers: hasOldMembers)?.data
+        let data = try timer(hook, spec, body: largest, hasOldMembers: hasOldMembers)?.data
         #expect(data?.byteCount == (passesBody ? limit : 0))
         let problem = #expect(throws: Problem.self) {
-            try setting(hook, spec, body: largest + "x", hasOldMembers: hasOldMembers)
+            try timer(hook, spec, body: largest + "x", hasOldMembers: hasOldMembers)
         }
         #expect(problem?.kind == .tooLarge && problem?.reason.code == "hook-body-too-large")
     }
 
+    /// Two deliveries have the same `body` and the idempotency keys `ids`, where "" is none.
     @Test(
         arguments: [
             (nil, "", ["", ""], 2), (nil, "x", ["", ""], 1), (nil, "x", ["a", "b"], 2),
@@ -165,7 +168,7 @@ import Vocabulary
     ) throws {
         let hook = modified(hook(.token)) { $0.duplicates = choice }
         let keys = try ids.map {
-            try setting(hook, spec, body: body, headers: [("Idempotency-Key", $0)])?.key
+            try timer(hook, spec, body: body, headers: [("Idempotency-Key", $0)])?.key
         }
         #expect(Set(keys).count == starts)
         let one = HookDelivery(headers: [], body: Array(body.utf8))
@@ -184,7 +187,7 @@ import Vocabulary
             )
         }
         #expect(refusal(.standard, renamed, body) == nil)
-        #expect(try setting(hook(.standard), spec, headers: renamed)?.key == "m1")
+        #expect(try timer(hook(.standard), spec, headers: renamed)?.key == "m1")
     }
 
     @Test(arguments: [
@@ -196,9 +199,9 @@ import Vocabulary
     func `is filtered by a pattern`(pattern: String, isAccepted: Bool) throws {
         var hook = hook(.github)
         hook.onlyMatching = [try #require(HookSelector("/ref")): ["other", pattern]]
-        #expect(try (setting(hook, spec) != nil) == isAccepted)
+        #expect(try (timer(hook, spec) != nil) == isAccepted)
         (hook.only, hook.onlyMatching) = (hook.onlyMatching, [:])
-        #expect(try (setting(hook, spec) != nil) == (pattern == "refs/heads/main"))
+        #expect(try (timer(hook, spec) != nil) == (pattern == "refs/heads/main"))
     }
 
     @Test(arguments: [

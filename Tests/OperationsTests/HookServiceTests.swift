@@ -21,6 +21,7 @@ import Vocabulary
         let secret: Value = ["kind": "secret", "name": "word", "spec": ["value": "the right one"]]
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
         _ = try await shop.operations.manifests.apply([secret], as: admin)
+        // Until a test applies other fields, a body without the member `wrong` is refused.
         try await Self.apply(["key": "/wrong"], in: shop)
         job = try await shop.operations.editor.job("a", tenant: "acme").record
     }
@@ -70,6 +71,7 @@ import Vocabulary
         )[0].result
     }
 
+    /// The number of the job's timers in each state.
     private func states() async throws -> [TimerState: Int] {
         try await operations.editor.timerSummary().jobs[job.uid]?.counts ?? [:]
     }
@@ -183,6 +185,7 @@ import Vocabulary
     func `repeats a commit whose response was lost`(losses: Int) async throws {
         try await Self.apply(["duplicates": "keep"], in: shop)
         await shop.store.loseTimerResponses(losses)
+        // The commit is repeated after up to four lost responses.
         let isConfirmed = losses < 5
         #expect(await (send([]).result == "accepted") == isConfirmed)
         #expect(try await states() == [.waiting: 1])
@@ -206,7 +209,7 @@ import Vocabulary
 
     @Test func `has an edit checked against the timers behind large ones`() async throws {
         try await Self.apply([:], with: ["parameters": ["n": ["default": "1"]]], in: shop)
-        let body = [UInt8](repeating: 120, count: 1 << 20)
+        let body = [UInt8](repeating: UInt8(ascii: "x"), count: 1 << 20)
         for number in 0..<14 { #expect(await send(body, id: "\(number)").result == "accepted") }
         var item = TimerItem(.set, "last")
         item.request.delay = .seconds(60)
@@ -226,7 +229,7 @@ import Vocabulary
         reports: Int
     ) async throws {
         try await Self.apply(["verify": "github"], in: shop)
-        let body = [UInt8](repeating: 120, count: pieces << 20)
+        let body = [UInt8](repeating: UInt8(ascii: "x"), count: pieces << 20)
         let signature = "sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal
         let head = HookDelivery(headers: [("X-Hub-Signature-256", signature)], body: [])
         var slow: [TimerService.OversizedDelivery?] = []
@@ -297,6 +300,7 @@ import Vocabulary
                 in: 0
             )
         }
+        // The repeated batch counts once, and each of the 40 new batches counts once.
         #expect(try await other.log(of: job.uid).counts == [.ignored: 41])
     }
 

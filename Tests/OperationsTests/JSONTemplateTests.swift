@@ -11,7 +11,7 @@ import Vocabulary
 
     init() async throws {
         shop = try ServiceFixture()
-        try await shop.make("load")
+        try await shop.makeJob("load")
     }
 
     private func spec(_ task: Value) -> Value {
@@ -94,7 +94,7 @@ import Vocabulary
     @Test func `waits with the local time for the last old member`() async throws {
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) {
-            try await shop.make("pay", posting("{{scheduled_day}}"))
+            try await shop.makeJob("pay", posting("{{scheduled_day}}"))
         }
         #expect(problem?.hint == "Update n2 first")
     }
@@ -129,7 +129,7 @@ import Vocabulary
 
     @Test func `waits with json names for the last member of release 0.2.0`() async throws {
         let escaping = spec(posting("{{json.parameters.note}}"))
-        try await shop.make("earlier", escaping)
+        try await shop.makeJob("earlier", escaping)
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let login: Value = [
             "http": ["url": "https://pay.example/", "credentials": ["token": "{{json.secret.S}}"]],
@@ -139,10 +139,12 @@ import Vocabulary
             "worker": ["app": "shop", "handler": "pay", "payload": "{{json.after.load.rows}}"]
         ])
         for spec in [escaping, login, work] {
-            let problem = await #expect(throws: Problem.self) { try await shop.make("pay", spec) }
+            let problem = await #expect(throws: Problem.self) {
+                try await shop.makeJob("pay", spec)
+            }
             #expect(problem?.hint == "Update n2 first")
         }
-        try await shop.make("inspect", ["shell": "docker inspect --format '{{json .node}}'"])
+        try await shop.makeJob("inspect", ["shell": "docker inspect --format '{{json .node}}'"])
         _ = try await shop.operations.pauses.pause("earlier", as: .editor)
     }
 }

@@ -14,26 +14,30 @@ import Vocabulary
     func `refuses a retry if a serial chain may have run in the period that a restore lost`(
         hours: Int
     ) async throws {
-        try await shop.make("extract", ["shell": "true", "schedule": "0 6 * * *", "serial": true])
-        try await shop.make("load", ["shell": "true", "after": "extract"])
+        try await shop.makeJob(
+            "extract",
+            ["shell": "true", "schedule": "0 6 * * *", "serial": true]
+        )
+        try await shop.makeJob("load", ["shell": "true", "after": "extract"])
         _ = try await shop.operations.runs.start("extract", as: .editor)
-        try await shop.pass(.succeeded)
-        let failed = try await shop.pass(.failed)
+        try await shop.runNext(.succeeded)
+        let failed = try await shop.runNext(.failed)
         shop.clock.advance(by: .seconds(hours * 3_600))
         _ = try await shop.store.acceptHistory()
         _ = try? await shop.operations.repairs.retry(failed, as: .editor, .random)
+        // The clock starts at midnight and the chain is due at 06:00, so only then may it have run.
         #expect(await shop.waiting().count == (hours < 6 ? 1 : 0))
     }
 
     @Test func `does not backfill a day twice after its old jitter has left the job's history`()
         async throws
     {
-        try await shop.make("sync", ["shell": "true", "schedule": "0 6 * * *"])
+        try await shop.makeJob("sync", ["shell": "true", "schedule": "0 6 * * *"])
         shop.clock.advance(by: Self.day)
         try await shop.skipUntilNow("sync")
         let options = BackfillOptions(from: ServiceFixture.start, to: shop.clock.now)
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         for edit in 0...JobSpec.eraLimit + 1 {
             shop.clock.advance(by: .seconds(60))
             let patch: Value = ["jitter": .string("\(50 + edit)m")]

@@ -47,8 +47,8 @@ import Vocabulary
 
     @Test func `delete what they do not name, unless they name no job`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
-        try await fixture.make("b")
+        try await fixture.makeJob("a")
+        try await fixture.makeJob("b")
         let problem = await #expect(throws: Problem.self) {
             try await fixture.operations.manifests.apply([calendar], pruning: [.job], as: .editor)
         }

@@ -50,7 +50,7 @@ import Vocabulary
     func `is not inherited from a job that an older release has deleted`(own: Value?) async throws {
         let left = #"{"document":{"owner":"li"},"spec":{}}"#
         try await shop.store.post([.put(Editor.originKey(key), Array(left.utf8))])
-        if let own { try await adopt(own) } else { try await shop.make("pay") }
+        if let own { try await adopt(own) } else { try await shop.makeJob("pay") }
         #expect(try await document() == own)
     }
 }

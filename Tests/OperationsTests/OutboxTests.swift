@@ -13,10 +13,12 @@ import Vocabulary
     init() async throws {
         shop = try ServiceFixture()
         for job in ["shop/mail", "bank/mail"] {
-            try await shop.make(job, ["shell": "cat", "timers": [:]])
+            try await shop.makeJob(job, ["shell": "cat", "timers": [:]])
         }
     }
 
+    /// Applies `rows`, whose missing cells have defaults; without a key, row N sets the timer
+    /// `rowN`.
     private func apply(
         _ rows: [Cells],
         from outbox: String = "shop/outbox"
@@ -47,8 +49,9 @@ import Vocabulary
     ) async throws {
         #expect(await apply([cells]) == [.applied(note: nil)])
         let plan = try await timer("row0").plan
+        let startOf2030: Int64 = 1_893_456_000
         #expect(
-            plan.due == Instant(unixSeconds: 1_893_456_000 + seconds) && plan.data.payload.isEmpty
+            plan.due == Instant(unixSeconds: startOf2030 + seconds) && plan.data.payload.isEmpty
         )
     }
 
@@ -71,6 +74,7 @@ import Vocabulary
     }
 
     @Test func `change nothing when they are sent again`() async throws {
+        // One call applies at most 16 rows of a key, so the last of these has to wait.
         let replacements = (1...40).map {
             [.key: "k", .operation: "replace", .payload: "\($0)"] as Cells
         }
@@ -81,6 +85,7 @@ import Vocabulary
         #expect(try await [timer("row0"), timer("k")] == timers)
     }
 
+    /// In `steps`, `set` and `cancel` are rows, and `request` is a cancel through the API.
     @Test(arguments: [
         ("set cancel set", TimerState.waiting), ("cancel set", .waiting),
         ("set set cancel", .cancelled),
@@ -114,6 +119,8 @@ import Vocabulary
 
     @Test func `are not sent again once their timer may have been forgotten`() async throws {
         let old: Cells = [.sent: "2001-01-01T00:00:00Z"]
+        // The timer of row 0 exists. Row 1 is as old but has none, so it is refused, and row 2,
+        // which has the same key, waits behind it. Row 3 is not too old.
         _ = await apply([[:]])
         let results = await apply([old, old, [.key: "row1"], [.sent: "2099-01-01T00:00:00Z"]])
         #expect(results[1].value.string?.contains("timers.keep") == true)
@@ -148,7 +155,7 @@ import Vocabulary
         job: String,
         isReached: Bool
     ) async throws {
-        try await shop.make(job, ["worker": ["app": "Shop", "handler": "mail"], "timers": [:]])
+        try await shop.makeJob(job, ["worker": ["app": "Shop", "handler": "mail"], "timers": [:]])
         #expect((await apply([[.job: job]], from: outbox) == [.applied(note: nil)]) == isReached)
     }
 
@@ -175,7 +182,7 @@ import Vocabulary
     func `have a job that nothing interrupts`(fields: [String: Value]) async {
         let spec: Value = ["sql": ["connection": "db", "outbox": "rota_outbox"]]
         let problem = await #expect(throws: Problem.self) {
-            try await shop.make("outbox", spec.with(fields))
+            try await shop.makeJob("outbox", spec.with(fields))
         }
         #expect(
             problem?.errors.count == 1

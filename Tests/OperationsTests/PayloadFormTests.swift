@@ -91,7 +91,7 @@ import Vocabulary
             .replace("old", with: Self.spec, expecting: .anything, as: .editor)
         #expect(saved.warnings.isEmpty)
         _ = try await operations.renames.renameJob("old", to: "renamed", as: .editor)
-        try await shop.make("new", Self.spec)
+        try await shop.makeJob("new", Self.spec)
         #expect(try await received(by: "renamed") == Self.compact)
         #expect(try await received(by: "new") == Self.indented)
     }

@@ -8,7 +8,7 @@ import Vocabulary
     private var state = PingState(nil)
 
     @discardableResult
-    private mutating func hear(
+    private mutating func ping(
         _ signal: PingState.Signal,
         _ hours: Int,
         id: String = "",
@@ -39,16 +39,17 @@ import Vocabulary
 
     @Test mutating func `is down after period and grace, once, and never before its first ping`() {
         #expect(!isDown(999))
-        hear(.success, 1)
+        ping(.success, 1)
+        // The period of 24 hours and the grace count from the last ping, or from a pause's end.
         #expect(!isDown(26) && isDown(26.1))
         #expect(!isDown(55, pausedUntil: 30) && isDown(55.1, pausedUntil: 30))
-        hear(.failure("down"), 27)
+        ping(.failure("down"), 27)
         #expect(!isDown(999))
     }
 
     @Test mutating func `expects no ping in a planned pause, and a whole period after it`() {
         func at(_ hours: Int64) -> Instant { Instant(unixSeconds: hours * 3_600) }
-        hear(.success, 1)
+        ping(.success, 1)
         var job = Job(spec: JobSpec(task: .ping(PingTask())))
         let zones = ZoneCatalog { _ in nil }
         job.plannedPauses = [Pause(reason: "", since: at(24), until: at(30))]
@@ -60,16 +61,16 @@ import Vocabulary
     }
 
     @Test mutating func `is down if a start has no end of its own within the grace`() {
-        hear(.start, 1, id: "a")
-        hear(.success, 1, id: "b")
+        ping(.start, 1, id: "a")
+        ping(.success, 1, id: "b")
         #expect(isDown(2.1))
-        hear(.success, 1, id: "a")
+        ping(.success, 1, id: "a")
         #expect(!isDown(2.1))
     }
 
     @Test mutating func `has one run for a repeated end, with what was logged before it`() {
-        #expect(hear(.log, 1, "half") == nil)
-        #expect(hear(.success, 1, id: "a", "done")?[PingTask.textInput] == "half\ndone\n")
-        #expect(hear(.success, 1, id: "a", "done") == nil)
+        #expect(ping(.log, 1, "half") == nil)
+        #expect(ping(.success, 1, id: "a", "done")?[PingTask.textInput] == "half\ndone\n")
+        #expect(ping(.success, 1, id: "a", "done") == nil)
     }
 }

@@ -9,12 +9,13 @@ import Vocabulary
     func `gives its run up only if it is stuck`(isStuck: Bool, end: RunState) async throws {
         let shop = try ServiceFixture()
         let pod: Value = ["spec": ["containers": [["name": "main"]]]]
-        try await shop.make("a", ["pod": pod, "kill_grace": "1m", "node_loss": "retry(3)"])
+        try await shop.makeJob("a", ["pod": pod, "kill_grace": "1m", "node_loss": "retry(3)"])
         let run = try await shop.claim(shop.operations.runs.start("a", as: .editor)).grant.run
         let session = try await shop.operations.runs.run(run, of: .editor).session
         var profile = NodeProfile.blank
         profile.stuckPods = [isStuck ? run.text : "another": "rack-7"]
         try await shop.store.post([profile.write(for: session)])
+        // The run is killed three times, 45 seconds apart.
         for state in [.open, end, end] {
             #expect(try await shop.operations.runs.kill(run, as: .editor).state == state)
             shop.clock.advance(by: .seconds(45))

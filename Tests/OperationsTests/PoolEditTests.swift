@@ -13,7 +13,7 @@ import Vocabulary
             _ = try await shop.operations.manifests.apply([pool], as: .editor)
         }
         func start(_ name: String, priority: Value) async throws -> PendingStart {
-            let job = try await shop.make(
+            let job = try await shop.makeJob(
                 name,
                 ["shell": "true", "pool": "db", "priority": priority]
             )

@@ -58,6 +58,7 @@ extension ServiceFixture {
     @Test(arguments: Quota.allCases.filter { ![.running, .starts, .timers].contains($0) })
     func `hold for every kind`(quota: Quota) async throws {
         let before = try await operations.editor.use(of: quota, in: "acme")
+        // This leaves room for one more; a job reserves 100 MiB for its logs by default.
         let limit = before + (quota == .logBytes ? 100 << 20 : 1)
         try await operations.tenants.update(["quotas": [quota.rawValue: .of(limit)]], as: admin)
         #expect(try await fixture.add("first", under: quota))
@@ -144,6 +145,7 @@ extension ServiceFixture {
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
         try await operations.tenants.update(["quotas": ["jobs": 9]], as: admin)
         let now = fixture.clock.now
+        // One value has the fields of all five kinds. It fills all places but the last.
         let times = #""seen":"\#(now)","heard":"\#(now)""#
         let end = #""until":"2030-01-01T00:00:00Z""#
         let value = #"{"tenant":"acme",\#(times),\#(end),"plan":{"jobs":[],\#(end)}}"#
@@ -235,16 +237,18 @@ extension ServiceFixture {
             of: ["app7": nil, "new": nil],
             in: "acme"
         )
+        // A known app keeps its number, and the new one gets the next after the 1,000 used.
         #expect(numbers == ["app7": 8, "new": 1_001])
     }
 
     @Test func `bound the starts that wait for one job`() async throws {
-        let job = try await fixture.make("tick", ["shell": "true", "schedule": "* * * * *"])
-        try await fixture.make("other")
-        func minute(_ number: Int) -> Instant {
+        let job = try await fixture.makeJob("tick", ["shell": "true", "schedule": "* * * * *"])
+        try await fixture.makeJob("other")
+        func minutesAgo(_ number: Int) -> Instant {
             ServiceFixture.start.advanced(by: .seconds(-60 * number))
         }
-        let waiting = (2...WaitingStarts.limit).reversed().map(minute)
+        // This backfill leaves room for exactly one more start.
+        let waiting = (2...WaitingStarts.limit).reversed().map(minutesAgo)
         for start in stride(from: 0, to: waiting.count, by: BackfillOrder.limit) {
             let part = Array(waiting.dropFirst(start).prefix(BackfillOrder.limit))
             let order = BackfillOrder(
@@ -263,7 +267,7 @@ extension ServiceFixture {
         let backfill = await #expect(throws: Problem.self) {
             try await operations.backfills.backfill(
                 "tick",
-                BackfillOptions(from: minute(2), to: minute(1)),
+                BackfillOptions(from: minutesAgo(2), to: minutesAgo(1)),
                 as: admin
             )
         }
@@ -276,7 +280,7 @@ extension ServiceFixture {
         // A repetition adds nothing, and other jobs have their own room.
         _ = try await operations.backfills.backfill(
             "tick",
-            BackfillOptions(from: minute(3), to: minute(2)),
+            BackfillOptions(from: minutesAgo(3), to: minutesAgo(2)),
             as: admin
         )
         _ = try await operations.runs.start("other", as: admin)
@@ -309,6 +313,7 @@ extension ServiceFixture {
     }
 
     @Test func `report a stalled notifier to all, and its failures only per tenant`() async throws {
+        /// The tenant of each incident that `tenant` sees; `nil` stands for the whole cluster.
         func concerned(_ tenant: String?) async throws -> [String?] {
             try await operations.messages.notifierIncidents(of: tenant).map(\.tenant)
         }

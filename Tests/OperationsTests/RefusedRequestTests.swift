@@ -43,7 +43,7 @@ import Vocabulary
     }
 
     @Test func `are pruned with their job, and never by age`() async throws {
-        let job = try await shop.make("a")
+        let job = try await shop.makeJob("a")
         for source in RefusedRequests.Source.allCases { refuse(source, for: "a") }
         try await operations.rejections.saveRefusals()
         func kept() async throws -> [RefusedRequests.Source] {

@@ -30,10 +30,10 @@ import Vocabulary
         ("{{after.a.x.rows}}", "{{after.a.x.rows}}"),
     ])
     func `rewrites the templates of followers`(old: String, new: String) async throws {
-        let uid = try await shop.make("a").uid
-        try await shop.make("a.x", ["shell": "true", "after": "a"])
+        let uid = try await shop.makeJob("a").uid
+        try await shop.makeJob("a.x", ["shell": "true", "after": "a"])
         let task: Value = ["command": "true", "environment": ["N": .string(old)]]
-        try await shop.make("load", ["shell": task, "after": ["a", "a.x"]])
+        try await shop.makeJob("load", ["shell": task, "after": ["a", "a.x"]])
         let renamed = try await operations.renames.renameJob("a", to: "b", as: .editor).record
         let (record, load) = try await job("load")
         #expect(record.revision == renamed.revision && load.links.after["b"] == uid)
@@ -43,16 +43,16 @@ import Vocabulary
     }
 
     @Test func `lets a chain under way go on`() async throws {
-        let first = try await shop.make("a")
-        try await shop.make("load", ["shell": "true", "after": "a"])
+        let first = try await shop.makeJob("a")
+        try await shop.makeJob("load", ["shell": "true", "after": "a"])
         _ = try await shop.store.addManualStart(first.key, id: .random, author: "li")
-        let run = try await shop.pass(.succeeded)
+        let run = try await shop.runNext(.succeeded)
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
-        try await shop.make("a")
+        try await shop.makeJob("a")
         let steps = try await shop.store.steps(of: shop.waiting().map(\.key))
         #expect(steps.map { $0?.upstreamStates } == [["b": .succeeded]])
         #expect(try await operations.runs.run(run, of: .editor).name.name == "b")
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
     }
 
     @Test(arguments: [
@@ -61,9 +61,9 @@ import Vocabulary
     ])
     func `is refused, and changes nothing`(code: String) async throws {
         var caller = Caller.editor
-        if code != "rename-declared-by-code" { try await shop.make("a") }
+        if code != "rename-declared-by-code" { try await shop.makeJob("a") }
         switch code {
-        case "rename-name-taken": try await shop.make("b")
+        case "rename-name-taken": try await shop.makeJob("b")
         case "release-lacks-edit": shop.fleet.outdated.withLock { $0 = [NodeName("n1")] }
         case "rename-by-app-token": caller.app = "a"
         case "rename-in-window":
@@ -92,7 +92,7 @@ import Vocabulary
     }
 
     @Test func `warns in a trial of what stays with the old name`() async throws {
-        let before = try await shop.make("a", ["shell": "true", "timers": [:]])
+        let before = try await shop.makeJob("a", ["shell": "true", "timers": [:]])
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a*"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
         _ = try await operations.manifests.apply(
@@ -116,7 +116,7 @@ import Vocabulary
 
     @Test(arguments: [(["a"], ["a", "b"]), (["a*"], ["a*", "b"]), (["*"], ["*"]), (["x"], ["x"])])
     func `keeps the job in its policies`(before: [String], after: [String]) async throws {
-        try await shop.make("a")
+        try await shop.makeJob("a")
         try await addPolicy(before)
         let renamed = try await operations.renames.renameJob("a", to: "b", as: .editor).record
         let key = ObjectKey(tenant: "acme", kind: .policy, name: "ops")
@@ -127,7 +127,7 @@ import Vocabulary
 
     @Test(arguments: ["in a set", "in the apply", "full"])
     func `is refused if a policy cannot follow`(cause: String) async throws {
-        try await shop.make("a")
+        try await shop.makeJob("a")
         let others = cause == "full" ? (1..<50).map { "x\($0)" } : []
         let policy = try await addPolicy(["a"] + others, in: cause == "in a set" ? "git" : nil)
         let manifests = [manifest("b", from: "a")] + (cause == "in the apply" ? [policy] : [])
@@ -139,13 +139,13 @@ import Vocabulary
     }
 
     @Test func `shows in every read of the store, also when the old name is reused`() async throws {
-        let job = try await shop.make("a")
+        let job = try await shop.makeJob("a")
         let start = await shop.store.eventHead()
         _ = try await shop.store.addManualStart(job.key, id: .random, author: "li")
-        let run = try await shop.pass(.failed)
+        let run = try await shop.runNext(.failed)
         _ = try await shop.store.addManualStart(job.key, id: .random, author: "li")
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
-        try await shop.make("a")
+        try await shop.makeJob("a")
         let store = shop.store.namingJobs(by: shop.replica.jobNames)
         let table: [String: [ObjectKey]?] = try await [
             "by id": store.anyRun(run).map { [$0.name] },
@@ -162,6 +162,7 @@ import Vocabulary
         #expect(try await store.run(run)?.name.name == "b")
     }
 
+    /// The job is named `a` on day 10, `b` on day 12, and `a` again on day 14, each time at noon.
     @Test(arguments: [(9, ""), (11, "a"), (12, "ab"), (13, "b"), (14, "ab"), (15, "a")])
     func `reads the sums of a day under the names of that day`(day: Int64, names: String) {
         func noon(_ day: Int64) -> Instant { Instant(unixSeconds: day * 86_400 + 43_200) }
@@ -189,7 +190,7 @@ import Vocabulary
     func `keeps the address of its pings`(hasUUID: Bool) async throws {
         let uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
         let task: Value = hasUUID ? ["uuid": .string(uuid)] : ["period": "1d"]
-        let uid = try await shop.make("a", ["ping": task]).uid
+        let uid = try await shop.makeJob("a", ["ping": task]).uid
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
         let found = try await operations.pings.pingedJob(
             hasUUID ? uuid.filter(\.isHexDigit) : uid.text
@@ -218,7 +219,7 @@ import Vocabulary
     }
 
     @Test func `happens once by a manifest, and prunes nothing`() async throws {
-        let uid = try await shop.make("a").uid
+        let uid = try await shop.makeJob("a").uid
         let renaming = manifest("b", from: "a")
         for rival in [manifest("a"), manifest("c", from: "a")] {
             await #expect(throws: Problem.self) {
@@ -234,14 +235,14 @@ import Vocabulary
             #expect(applied.steps.map(\.diff) == [diff])
             #expect(try await job("b").record.uid == uid)
         }
-        try await shop.make("a")
+        try await shop.makeJob("a")
         let steps = try await operations.manifests.apply([renaming], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code).contains("rename-both-exist"))
     }
 
     @Test func `can be repeated, but not with another job's name`() async throws {
-        try await shop.make("a")
-        try await shop.make("c")
+        try await shop.makeJob("a")
+        try await shop.makeJob("c")
         let first = try await operations.renames.renameJob("a", to: "b", as: .editor).record
         #expect(try await operations.renames.renameJob("a", to: "b", as: .editor).record == first)
         await #expect(throws: Problem.self) {
@@ -250,7 +251,7 @@ import Vocabulary
     }
 
     @Test func `warns when a manifest brings the old name back`() async throws {
-        try await shop.make("a")
+        try await shop.makeJob("a")
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
         let steps = try await operations.manifests.apply([manifest("a")], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code) == ["rename-old-name-reused"])

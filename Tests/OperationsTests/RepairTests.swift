@@ -15,22 +15,22 @@ import Vocabulary
     init() throws { shop = try ServiceFixture() }
 
     @Test func `that is asked for again after a lost answer starts nothing more`() async throws {
-        try await shop.make("close", ["shell": "true"])
+        try await shop.makeJob("close", ["shell": "true"])
         _ = try await operations.runs.start("close", as: ada)
-        let failed = try await shop.pass(.failed)
+        let failed = try await shop.runNext(.failed)
         let id = RequestID("once")
         let first = try await operations.repairs.retry(failed, as: ada, id)
-        try await shop.pass(.failed)
+        try await shop.runNext(.failed)
         #expect(try await operations.repairs.retry(failed, as: ada, id).key == first.key)
         #expect(await shop.waiting().isEmpty)
     }
 
     @Test func `cannot mark a job as done to bypass another user's approval`() async throws {
-        try await shop.make("sign-off", ["approval": ["by": ["ada"]]])
-        try await shop.make("release", ["after": "sign-off", "shell": "true"])
-        try await shop.make("announce", ["after": "release", "shell": "true"])
+        try await shop.makeJob("sign-off", ["approval": ["by": ["ada"]]])
+        try await shop.makeJob("release", ["after": "sign-off", "shell": "true"])
+        try await shop.makeJob("announce", ["after": "release", "shell": "true"])
         _ = try await operations.runs.start("sign-off", as: bo)
-        let refused = try await shop.pass(.failed)
+        let refused = try await shop.runNext(.failed)
         var options = MarkOptions(.succeeded)
         options.job = "release"
         #expect(
@@ -44,17 +44,17 @@ import Vocabulary
     }
 
     @Test func `cannot retry the whole chain to bypass another user's approval`() async throws {
-        try await shop.make("build", ["shell": "true"])
-        try await shop.make("ok", ["after": "build", "approval": ["by": ["ada"]]])
-        try await shop.make("tests", ["after": "build", "shell": "true"])
-        try await shop.make(
+        try await shop.makeJob("build", ["shell": "true"])
+        try await shop.makeJob("ok", ["after": "build", "approval": ["by": ["ada"]]])
+        try await shop.makeJob("tests", ["after": "build", "shell": "true"])
+        try await shop.makeJob(
             "release",
             ["after": ["ok": "succeeded", "tests": "ended"], "shell": "true"]
         )
         _ = try await operations.runs.start("build", as: bo)
-        let first = try await shop.pass(.succeeded)
+        let first = try await shop.runNext(.succeeded)
         while let name = await shop.waiting().first?.name.name {
-            try await shop.pass(name == "tests" ? .failed : .succeeded)
+            try await shop.runNext(name == "tests" ? .failed : .succeeded)
         }
         #expect(
             await refusal { try await operations.runs.retryChain(of: first, as: bo) }.contains(
@@ -67,8 +67,10 @@ import Vocabulary
     @Test func `is refused if its parameters, copied to every job, are too large`() async throws {
         let names = (1...30).map { "p\($0)" }
         let declared = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, [:]) }))
-        try await shop.make("a", ["shell": "true", "parameters": declared])
-        for number in 1...9 { try await shop.make("b\(number)", ["shell": "true", "after": "a"]) }
+        try await shop.makeJob("a", ["shell": "true", "parameters": declared])
+        for number in 1...9 {
+            try await shop.makeJob("b\(number)", ["shell": "true", "after": "a"])
+        }
         let long = Value.string(String(repeating: "x", count: 1_000))
         let values = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, long) }))
         let problem = await #expect(throws: Problem.self) {
@@ -80,7 +82,7 @@ import Vocabulary
     @Test func `moves an approval off a drained node, and takes the answer to either run`()
         async throws
     {
-        try await shop.make("sign-off", ["approval": [:]])
+        try await shop.makeJob("sign-off", ["approval": [:]])
         let asked = try await shop.claim(operations.runs.start("sign-off", as: ada)).grant
         let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
         _ = try await operations.drains.drain(
@@ -101,9 +103,9 @@ import Vocabulary
     }
 
     @Test func `starts with no value that a later job would refuse`() async throws {
-        try await shop.make("a", ["shell": "true", "parameters": ["shop": [:]]])
+        try await shop.makeJob("a", ["shell": "true", "parameters": ["shop": [:]]])
         let narrow: Value = ["shop": ["default": "all", "choices": ["all", "kyoto"]]]
-        try await shop.make("b", ["shell": "true", "after": "a", "parameters": narrow])
+        try await shop.makeJob("b", ["shell": "true", "after": "a", "parameters": narrow])
         let problem = await #expect(throws: Problem.self) {
             try await operations.runs.start("a", parameters: ["shop": "osaka"], as: ada)
         }
@@ -121,9 +123,9 @@ import Vocabulary
         ] as [Value]
     )
     func `waits with newer fields for the last older member`(spec: Value) async throws {
-        try await shop.make("a", spec)
+        try await shop.makeJob("a", spec)
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        let problem = await #expect(throws: Problem.self) { try await shop.make("b", spec) }
+        let problem = await #expect(throws: Problem.self) { try await shop.makeJob("b", spec) }
         #expect(problem?.detail.contains("n2") == true)
     }
 
@@ -135,20 +137,20 @@ import Vocabulary
         _ words: String
     ) async {
         let spec: Value = ["http": ["url": "https://a.example", "fallbacks": [.string(address)]]]
-        let problem = await #expect(throws: Problem.self) { try await shop.make("a", spec) }
+        let problem = await #expect(throws: Problem.self) { try await shop.makeJob("a", spec) }
         #expect(problem?.detail.contains(words) == true)
     }
 
     @Test func `refuses serial chains and planned pauses and silences while a member is outdated`()
         async throws
     {
-        try await shop.make("a")
+        try await shop.makeJob("a")
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let start = ServiceFixture.start.advanced(by: .seconds(3_600))
         let end = start.advanced(by: .seconds(60))
         let problems = [
             await #expect(throws: Problem.self) {
-                try await shop.make("b", ["shell": "true", "serial": true])
+                try await shop.makeJob("b", ["shell": "true", "serial": true])
             },
             await #expect(throws: Problem.self) {
                 try await operations.pauses.pause("a", from: start, until: end, as: ada)

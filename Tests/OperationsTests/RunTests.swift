@@ -8,7 +8,7 @@ import Vocabulary
     @Test func `start once per request id, and are refused while one is running`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let id = RequestID("r1")
         let start = try await operations.runs.start("a", as: .editor, id)
         #expect(try await operations.runs.start("a", as: .editor, id) == start)
@@ -22,13 +22,13 @@ import Vocabulary
 
     @Test func `are killed by an order that the store keeps and the node hears`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let run = try await fixture.claim(fixture.operations.runs.start("a", as: .editor)).grant
             .run
         let killed = try await fixture.operations.runs.kill(run, grace: .seconds(3), as: .editor)
         #expect(killed.kill?.author == "li" && killed.kill?.grace == .seconds(3))
         #expect(await fixture.store.run(run)?.kill == killed.kill)
-        #expect(fixture.fleet.words.last == "kill on n1")
+        #expect(fixture.fleet.notifications.last == "kill on n1")
         // The first order counts.
         let again = try await fixture.operations.runs.kill(run, grace: .seconds(9), as: .editor)
         #expect(again.kill == killed.kill)
@@ -37,7 +37,7 @@ import Vocabulary
     @Test func `are not retried under the name of a job that has gone`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let claimed = try await fixture.claim(operations.runs.start("a", as: .editor))
         func retry() async throws -> PendingStart {
             try await operations.repairs.retry(claimed.grant.run, as: .editor)
@@ -47,7 +47,7 @@ import Vocabulary
         try await fixture.finish(claimed, as: .succeeded)
         #expect(try await retry().key.job == claimed.grant.key.job)
         _ = try await operations.jobs.remove("a", expecting: .present, as: .editor)
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let gone = await #expect(throws: Problem.self) { try await retry() }
         #expect(gone?.kind == .conflict)
         #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).isEmpty)
@@ -56,7 +56,7 @@ import Vocabulary
     @Test func `can be cancelled while they are pending`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a", ["shell": "true", "overlap": "allow"])
+        try await fixture.makeJob("a", ["shell": "true", "overlap": "allow"])
         let pendingStarts = [
             try await operations.runs.start("a", as: .editor),
             try await operations.runs.start("a", as: .editor),
@@ -73,7 +73,7 @@ import Vocabulary
     @Test func `are cancelled in batches, limited by count and by time`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a", ["shell": "true", "overlap": "allow"])
+        try await fixture.makeJob("a", ["shell": "true", "overlap": "allow"])
         for _ in 0..<5 { _ = try await operations.runs.start("a", as: .editor) }
         var batches: [[Int]] = []
         for time in [Duration.zero, .seconds(3_600), .seconds(3_600)] {
@@ -85,19 +85,21 @@ import Vocabulary
             )
             batches.append([batch.cancelled.count, batch.left])
         }
+        // Each pair is the number cancelled and the number left. Without time, one is cancelled.
         #expect(batches == [[1, 4], [3, 1], [1, 0]])
     }
 
     @Test func `by backfill start each missed time once, and none in a dry run`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let hours = Duration.seconds(4 * 3_600)
         let options = BackfillOptions(
             from: ServiceFixture.start - hours,
             to: ServiceFixture.start
         )
         let tried = try await operations.backfills.backfill("a", options, as: .editor, .dryRun)
+        // The job is hourly, and both ends of the four hours count.
         #expect(tried.items.map(\.verdict) == Array(repeating: .starts, count: 5))
         #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).isEmpty)
         let once = Intent.change(RequestID("r1"))
@@ -122,7 +124,7 @@ import Vocabulary
         pointer: String
     ) async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
+        try await fixture.makeJob("a")
         let options = BackfillOptions(
             from: ServiceFixture.start.advanced(by: .seconds(from)),
             to: ServiceFixture.start.advanced(by: .seconds(to)),

@@ -1,4 +1,4 @@
-// Operations on a store in memory, with a clock that stands and nodes that only listen.
+// Operations on a store in memory, with a stopped clock and nodes that only listen.
 
 import StoreFixtures
 import CronEval
@@ -13,7 +13,7 @@ import Testing
 import Sealing
 import Vocabulary
 
-/// What a test asks operations of.
+/// The operations under test, with their store, clock and nodes.
 final class ServiceFixture: Sendable {
     static let start = Instant(unixSeconds: 1_767_225_600)
 
@@ -44,7 +44,7 @@ final class ServiceFixture: Sendable {
 
     /// Makes a job and answers it.
     @discardableResult
-    func make(
+    func makeJob(
         _ name: String,
         _ spec: Value = ["shell": "true", "schedule": "0 * * * *"]
     ) async throws -> ObjectRecord {
@@ -103,7 +103,7 @@ final class ServiceFixture: Sendable {
 
     /// Has a node run the first start that waits, to the end `state`.
     @discardableResult
-    func pass(_ state: RunState) async throws -> RunID {
+    func runNext(_ state: RunState) async throws -> RunID {
         let pendingStart = try #require(await waiting().first)
         let run = try await claim(pendingStart, by: "node\(pendingStart.id.rawValue)")
         try await finish(run, as: state)
@@ -127,7 +127,7 @@ final class ServiceFixture: Sendable {
     }
 }
 
-/// Why the caller of `operation` is not allowed it; empty if it is done.
+/// Why `operation` is not allowed for its caller; empty if it succeeds.
 ///
 /// Any other failure is an issue.
 func refusal<Answer>(of operation: () async throws -> Answer) async -> String {
@@ -185,7 +185,8 @@ final class ListeningFleet: Fleet {
     let keys = Mutex(Vault(.random()))
     var vault: Vault { keys.withLock { $0 } }
     let nodes = [NodeName("n1"), NodeName("n2")]
-    var words: [String] { heard.withLock { $0 } }
+    /// What the nodes have been told, in order.
+    var notifications: [String] { heard.withLock { $0 } }
 
     func lacking(_ feature: ClusterFeature) -> [NodeName] {
         feature.since > ClusterFeature.flows.since ? outdated.withLock { $0 } : []

@@ -29,10 +29,10 @@ import Vocabulary
         result: Value
     ) async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("a")
-        try await fixture.make("b", ["shell": "date", "after": "a"])
+        try await fixture.makeJob("a")
+        try await fixture.makeJob("b", ["shell": "date", "after": "a"])
         let spec: Value = ["shell": "date", "retries": 3, "after": ["a", "b"]]
-        try await fixture.make("c", spec)
+        try await fixture.makeJob("c", spec)
         let record = try await fixture.operations.jobs.patchJob(
             "c",
             with: .object([field: change]),

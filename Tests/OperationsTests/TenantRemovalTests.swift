@@ -270,7 +270,7 @@ extension ServiceFixture {
     }
 
     @Test func `waits for the last run of a deleted job`() async throws {
-        try await shop.make("a")
+        try await shop.makeJob("a")
         let run = try await shop.claim(try await operations.runs.start("a", as: .editor))
         try await acme.deleteWork()
         #expect(await refusal()?.detail == "Tenant acme still has runs in progress.")
@@ -358,13 +358,13 @@ extension ServiceFixture {
         let newcomer = Caller(name: "new", tenant: "acme", role: .admin)
         var filter = RunFilter()
         filter.tenant = "acme"
-        try await shop.make("old")
+        try await shop.makeJob("old")
         let old = try await acme.run("old")
         try await acme.deleteWork()
         #expect(try await operations.editor.tenancy.runs(filter).map(\.id) == [old])
         try await operations.tenants.removeTenant(as: acme.admin)
 
-        try await shop.make("new")
+        try await shop.makeJob("new")
         let new = try await acme.run("new")
         try await acme.deleteWork()
         #expect(try await operations.editor.tenancy.runs(filter).map(\.id) == [new])
@@ -398,7 +398,7 @@ extension ServiceFixture {
     }
 
     @Test func `takes a ping's state that has outlived its job`() async throws {
-        let job = try await shop.make("beat", ["ping": [:]])
+        let job = try await shop.makeJob("beat", ["ping": [:]])
         try await acme.deleteWork()
         try await shop.store.post([.put(LedgerKind.ping.key(job.uid.text), Array("{}".utf8))])
         try await operations.tenants.removeTenant(as: acme.admin)

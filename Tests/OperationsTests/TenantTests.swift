@@ -12,9 +12,9 @@ import Vocabulary
         let fixture = try ServiceFixture()
         try await fixture.operations.tenants.update(["quotas": ["jobs": 3]], as: admin)
         await withDiscardingTaskGroup { group in
-            for number in 1...12 { group.addTask { _ = try? await fixture.make("j\(number)") } }
+            for number in 1...12 { group.addTask { _ = try? await fixture.makeJob("j\(number)") } }
         }
-        let problem = await #expect(throws: Problem.self) { try await fixture.make("more") }
+        let problem = await #expect(throws: Problem.self) { try await fixture.makeJob("more") }
         #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
         try await fixture.operations.tenants.update(["quotas": ["jobs": 0]], as: admin)
         _ = try await fixture.operations.manifests.apply(
@@ -33,7 +33,8 @@ import Vocabulary
             ["quotas": ["tokens": 1, "log_bytes": "150MiB"]],
             as: admin
         )
-        _ = try await (fixture.make("a"), operations.tokens.create(scope, as: admin))
+        _ = try await (fixture.makeJob("a"), operations.tokens.create(scope, as: admin))
+        // Each run that is kept reserves 1 MiB for its log by default.
         let logs = await #expect(throws: Problem.self) {
             try await operations.jobs.patchJob(
                 "a",
@@ -50,7 +51,7 @@ import Vocabulary
 
     @Test func `gives its defaults to new jobs, and moves no old one`() async throws {
         let fixture = try ServiceFixture()
-        try await fixture.make("old", ["shell": "true"])
+        try await fixture.makeJob("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
             try await fixture.operations.tenants.update(
                 ["defaults": ["time_zone": "Mars"]],
@@ -78,7 +79,7 @@ import Vocabulary
     @Test func `has an audit log of who did what, and can roll jobs back`() async throws {
         let fixture = try ServiceFixture()
         let operations = fixture.operations
-        try await fixture.make("a", ["shell": "one"])
+        try await fixture.makeJob("a", ["shell": "one"])
         _ = try await operations.jobs.patchJob(
             "a",
             with: ["shell": "two"],
@@ -103,19 +104,21 @@ import Vocabulary
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
         _ = try await operations.jobs.rollBack("a", to: "4", as: .editor)
         #expect(try await fixture.pause(of: "a") != nil)
-        var (question, told) = (AuditFilter(), [AuditEntry]())
+        var (question, entries) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {
             let page = try await operations.auditLog.list(question, as: admin)
-            (told, question.before) = (page.items.reversed().map(\.entry) + told, page.next ?? 0)
+            (entries, question.before) = (
+                page.items.reversed().map(\.entry) + entries, page.next ?? 0
+            )
         }
         #expect(
-            told.map(\.action) == [
+            entries.map(\.action) == [
                 "job.create", "job.update", "job.pause", "job.update", "job.start", "run.kill",
                 "job.delete", "job.create",
             ]
         )
-        #expect(told[1].source.name == "root" && told[1].diff == [#"shell: "one" → "two""#])
+        #expect(entries[1].source.name == "root" && entries[1].diff == [#"shell: "one" → "two""#])
         #expect(try await operations.auditLog.list(AuditFilter(), as: .stranger).items.isEmpty)
     }
 }

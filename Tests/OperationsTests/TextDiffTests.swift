@@ -45,6 +45,7 @@ import Vocabulary
         let whole = "shell: (default) → \"\(long.joined(separator: "\\n"))\""
         #expect(SpecDiff.lines(from: [:], to: command) == [whole])
         let added = SpecDiff.summary(from: [:], to: command)
+        // At most 40 changed lines are shown, followed by a note.
         #expect(added.count == 41 && added.last == "shell: and more")
     }
 
@@ -57,6 +58,7 @@ import Vocabulary
     @Test func `stays short if all is new`() {
         let other = long.map { $0 + String(repeating: "x", count: 1_000) }
         let lines = SpecDiff.lines(from: spec(long), to: spec(Array(other.prefix(200))))
+        // The change in size, 40 changed lines, and a note.
         #expect(lines.count == 42 && lines.last == "shell.script: and more")
         #expect(lines.allSatisfy { $0.utf8.count < 250 })
         #expect(

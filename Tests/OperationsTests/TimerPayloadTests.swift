@@ -12,6 +12,7 @@ import Vocabulary
         return request
     }
 
+    /// The limit is 64 KiB; in compact form `é` takes two bytes, and half a character takes six.
     @Test(arguments: [
         (#"\u00e9"#, 20_000, true), (#"\u00e9"#, 40_000, false), (#"\ud83d"#, 20_000, false),
     ])
@@ -23,7 +24,7 @@ import Vocabulary
     @Test(arguments: ["12345678901234567890123", "1E400", #""\ud83d""#])
     func `is refused while a member could not read it`(text: String) async throws {
         let shop = try ServiceFixture()
-        try await shop.make("remind", ["shell": "cat", "timers": [:]])
+        try await shop.makeJob("remind", ["shell": "cat", "timers": [:]])
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let items = [TimerItem(.set, "a", request(text))]
         let problem = await #expect(throws: Problem.self) {

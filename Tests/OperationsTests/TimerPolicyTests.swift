@@ -19,8 +19,8 @@ import Vocabulary
         let shop = try ServiceFixture()
         let job: Value = ["shell": "true", "timers": [:]]
         let channel: Value = ["type": "webhook", "url": "https://chat.example/say"]
-        try await shop.make("plain")
-        if isJobStored { try await shop.make("remind", job) }
+        try await shop.makeJob("plain")
+        if isJobStored { try await shop.makeJob("remind", job) }
         let manifests: [Value] = [
             ["kind": "policy", "name": "ends", "spec": policy.spec.with(["channel": "ops"])],
             ["kind": "channel", "name": "ops", "spec": channel], ["name": "remind", "spec": job],

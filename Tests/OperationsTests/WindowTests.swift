@@ -44,12 +44,13 @@ extension ServiceFixture {
         return (1...4).filter { job.isPaused(at: Self.hour($0)) }
     }
 
+    /// Sets the clock to five seconds past `hour`, and records the times of `jobs` as skipped.
     fileprivate func move(to hour: Int, skipping jobs: [String] = []) async throws {
         clock.advance(by: clock.now.duration(to: Self.hour(hour)) + .seconds(5))
         for job in jobs { try await skipUntilNow(job) }
     }
 
-    /// What waits after one more look, each as job and hour.
+    /// Runs the catch-up once, and returns the pending starts, each as its job and its hour.
     fileprivate func catchUp() async throws -> [String] {
         try await operations.windows.catchUpWindows()
         return await waiting().map {
@@ -64,7 +65,7 @@ extension ServiceFixture {
 
     init() async throws {
         shop = try ServiceFixture(storeFollowsClock: true)
-        for name in ["db/a", "db/b", "web"] { try await shop.make(name) }
+        for name in ["db/a", "db/b", "web"] { try await shop.makeJob(name) }
     }
 
     @Test func `pauses and silences its jobs in one commit, and once`() async throws {
@@ -73,18 +74,20 @@ extension ServiceFixture {
         #expect(try await shop.windows() == [])
         let first = try await shop.addWindow(["db/*"], .change(RequestID("one")))
         #expect(try await shop.addWindow(["db/*"], .change(RequestID("one"))).id == first.id)
-        #expect(shop.fleet.words.dropFirst(3) == ["changed db/a db/b"])
+        // The first three notifications are those of creating the jobs.
+        #expect(shop.fleet.notifications.dropFirst(3) == ["changed db/a db/b"])
         #expect(try await shop.pausedHours(of: "db/b") == [1, 2])
         #expect(try await shop.pausedHours(of: "web") == [])
         #expect(try await shop.silences() == ["db/*"])
+        // Only the starts of `web` are not paused already.
         #expect(try await shop.addWindow(["*"], .dryRun).starts == 2)
     }
 
     @Test func `leaves nothing behind when it is refused`() async throws {
-        try await shop.make("tick", ["shell": "true", "schedule": "@every 1s"])
-        try await shop.make("tock", ["shell": "true", "after": "tick"])
-        try await shop.make("gate", ["approval": ["by": ["ada"]]])
-        try await shop.make("ship", ["shell": "true", "after": "gate"])
+        try await shop.makeJob("tick", ["shell": "true", "schedule": "@every 1s"])
+        try await shop.makeJob("tock", ["shell": "true", "after": "tick"])
+        try await shop.makeJob("gate", ["approval": ["by": ["ada"]]])
+        try await shop.makeJob("ship", ["shell": "true", "after": "gate"])
         for _ in 0..<Job.plannedPauseLimit {
             try await shop.addWindow(["web"]) { $0.silencesAlerts = false }
         }
@@ -110,9 +113,9 @@ extension ServiceFixture {
     }
 
     @Test func `warns of the chains that reach into it and out of it`() async throws {
-        try await shop.make("fetch", ["shell": "true", "schedule": "@hourly", "serial": true])
-        try await shop.make("load", ["shell": "true", "after": "fetch"])
-        try await shop.make("pay", ["shell": "true", "after": "load", "schedule": "@daily"])
+        try await shop.makeJob("fetch", ["shell": "true", "schedule": "@hourly", "serial": true])
+        try await shop.makeJob("load", ["shell": "true", "after": "fetch"])
+        try await shop.makeJob("pay", ["shell": "true", "after": "load", "schedule": "@daily"])
         let warnings = try await shop.addWindow(["load"], .dryRun) { $0.catchesUp = false }.warnings
         #expect(warnings.map(\.code) == ["window-precondition-paused", "window-chain-stops"])
         #expect(try await shop.addWindow(["*"], .dryRun).warnings == [])
@@ -157,7 +160,7 @@ extension ServiceFixture {
 
     init() async throws {
         shop = try ServiceFixture(storeFollowsClock: true)
-        try await shop.make("sync")
+        try await shop.makeJob("sync")
     }
 
     @Test func `waits for its end and for the skips, and runs each instant once`() async throws {
@@ -173,7 +176,7 @@ extension ServiceFixture {
         #expect(try await shop.windows() == [])
 
         // As if the node had died before it could say so, and somebody had cancelled the rest.
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         for start in await shop.waiting() {
             _ = try await shop.store.cancel(start.id, of: start.key.job, by: "ann")
         }
@@ -201,7 +204,7 @@ extension ServiceFixture {
     }
 
     @Test func `stops in the middle when it is given up`() async throws {
-        try await shop.make("tidy")
+        try await shop.makeJob("tidy")
         let window = try await shop.addWindow()
         try await shop.move(to: 3, skipping: ["sync", "tidy"])
         shop.fleet.afterNextStarts.withLock { [shop] in
@@ -252,10 +255,10 @@ extension ServiceFixture {
     }
 
     @Test func `omits jobs that were added later, released early, or are paused`() async throws {
-        try await shop.make("held")
+        try await shop.makeJob("held")
         try await shop.addWindow()
         try await shop.move(to: 0)
-        try await shop.make("later")
+        try await shop.makeJob("later")
         _ = try await shop.operations.pauses.pause(
             "later",
             until: ServiceFixture.hour(3),
@@ -269,11 +272,11 @@ extension ServiceFixture {
     }
 
     @Test func `leaves a cut chain to a person where the job's versions are gone`() async throws {
-        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.makeJob("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.move(to: 2)
         _ = try await shop.operations.runs.start("sync", as: .editor)
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         try await shop.move(to: 3)
         try await edit(["timeout": "1m"], of: "load")
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
@@ -283,11 +286,11 @@ extension ServiceFixture {
     }
 
     @Test func `goes on with a chain that was cut, once no other pause holds it`() async throws {
-        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.makeJob("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.move(to: 2)
         _ = try await shop.operations.runs.start("sync", as: .editor)
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         try await shop.move(to: 3)
         _ = try await shop.operations.pauses.pause(
             "load",
@@ -303,19 +306,22 @@ extension ServiceFixture {
     @Test func `does not continue a chain interrupted in the first second of a skipping window`()
         async throws
     {
-        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.makeJob("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.addWindow(["load"]) { request in
+            // This is 200 ms before the time to which `move(to: 2)` sets the clock.
             request.from = ServiceFixture.hour(2).advanced(by: .milliseconds(4_800))
             request.catchesUp = false
         }
         try await shop.move(to: 2)
         _ = try await shop.operations.runs.start("sync", as: .editor)
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
     }
 
+    /// The window from 2:00 until 3:00 skips and is added before or after the outer one, is
+    /// cancelled, or catches up too.
     enum Other: CaseIterable { case earlier, later, takenBack, catchingUp }
 
     @Test(arguments: Other.allCases)
@@ -360,7 +366,7 @@ extension ServiceFixture {
     }
 
     @Test func `sends nothing into a chain of which a later job is still paused`() async throws {
-        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.makeJob("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["sync"])
         _ = try await shop.operations.pauses.pause(
             "load",
@@ -391,20 +397,20 @@ extension ServiceFixture {
     }
 
     @Test func `says that a serial chain has lost the data of a cut instant`() async throws {
-        try await shop.make("fetch", ["shell": "true", "serial": true])
-        try await shop.make("load", ["shell": "true", "after": "fetch"])
+        try await shop.makeJob("fetch", ["shell": "true", "serial": true])
+        try await shop.makeJob("load", ["shell": "true", "after": "fetch"])
         try await shop.addWindow(["load"])
         for hour in 1...2 {
             try await shop.move(to: hour)
             _ = try await shop.operations.runs.start("fetch", as: .editor)
-            try await shop.pass(.succeeded)
+            try await shop.runNext(.succeeded)
         }
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == ["load 2"])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-overtaken"])
 
         // The incident would recover, and open again, whenever the chain is at work.
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         _ = try await shop.operations.runs.start("fetch", as: .editor)
         _ = try await shop.claim(try #require(await shop.waiting().first), by: "busy")
         _ = try await shop.catchUp()
@@ -412,13 +418,13 @@ extension ServiceFixture {
     }
 
     @Test func `has a job wait until its precondition is caught up`() async throws {
-        try await shop.make("pay", ["shell": "true", "schedule": "30 2 * * *", "after": "sync"])
+        try await shop.makeJob("pay", ["shell": "true", "schedule": "30 2 * * *", "after": "sync"])
         try await shop.addWindow()
         try await shop.move(to: 3, skipping: ["sync", "pay"])
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         #expect(try await shop.catchUp() == ["sync 2"])
-        try await shop.pass(.succeeded)
+        try await shop.runNext(.succeeded)
         #expect(try await shop.catchUp() == ["pay 2"])
     }
 }

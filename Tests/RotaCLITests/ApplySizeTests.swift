@@ -67,6 +67,7 @@ import Vocabulary
 
     @Test func `are split by the store's write size for many small ones`() {
         let parts = ApplySize.batches(of: (0..<5_000).map { job("j\($0)") })
+        // The parts are limited by what the store writes for each job, not by the manifests' size.
         #expect(parts.count == 4 && parts.joined().count == 5_000)
     }
 
@@ -77,6 +78,7 @@ import Vocabulary
             let written = part.flatMap {
                 [$0.text("name")] + DeletionOrder.dependencies(by: SpecTree($0["spec"] ?? [:]))
             }
+            // A part rewrites at most two of the large parents.
             #expect(Set(written).count { $0.hasPrefix("a") } <= 2, "\(written)")
         }
     }

@@ -9,7 +9,7 @@ import Testing
     private static let graph = "GET /v1/jobs/etl/graph"
     private static let second = "01JD8ZQ4V0000000000000000B"
 
-    private let away = Canned.problem(503, "The store cannot be reached")
+    private let unavailable = Canned.problem(503, "The store cannot be reached")
     private let empty = Canned.json(Canned.list())
     private let first = Canned.json(Canned.list(Canned.run("failed")))
     private let retried = Canned.json(Canned.list(Canned.run("succeeded", id: second, attempt: 2)))
@@ -63,17 +63,20 @@ import Testing
 
     @Test func `an unanswered request does not rule out a retry`() async {
         let noRuns = master([
-            Self.runs: [first, away, away, away, retried], Self.starts: [empty],
+            Self.runs: [first, unavailable, unavailable, unavailable, retried],
+            Self.starts: [empty],
         ])
         #expect(await wait(noRuns) == .done)
         let noStarts = master([
-            Self.runs: [first, first, first, first, retried], Self.starts: [away],
+            Self.runs: [first, first, first, first, retried], Self.starts: [unavailable],
         ])
         #expect(await wait(noStarts) == .done)
     }
 
     @Test func `the wait times out although another request is answered`() async {
-        #expect(await wait(master([Self.runs: [first], Self.starts: [away]])) == .unreachable)
+        #expect(
+            await wait(master([Self.runs: [first], Self.starts: [unavailable]])) == .unreachable
+        )
     }
 
     @Test func `a start that was cancelled ends the wait`() async {
@@ -90,7 +93,7 @@ import Testing
 
     @Test func `a job without shards has succeeded, even if that is learned late`() async {
         let system = master([
-            Self.runs: [empty], Self.starts: [empty], Self.graph: [away, step("succeeded")],
+            Self.runs: [empty], Self.starts: [empty], Self.graph: [unavailable, step("succeeded")],
         ])
         #expect(await wait(system) == .done)
     }
@@ -98,10 +101,10 @@ import Testing
     @Test func `a start that may still be pending is not mistaken for cancelled`() async {
         let listed = Canned.list(#"{"id":7,"instant":"2026-11-20T11:55:00Z","attempt":1}"#)
         let cut = #"{"items":[{"id":6,"instant":"2026-11-20T11:00:00Z"}],"more":true}"#
-        let doubts: [[String: [ClientResponse]]] = [
+        let inconclusiveAnswers: [[String: [ClientResponse]]] = [
             [Self.starts: [Canned.json(listed)]],
             [Self.starts: [Canned.json(cut)]],
-            [Self.starts: [away]],
+            [Self.starts: [unavailable]],
             [Self.starts: [empty], Self.graph: [step("waiting")]],
             // Release 0.1.0 lists no starts.
             ["GET /v1/jobs/etl": [Canned.json(Canned.job("etl"))]],
@@ -110,7 +113,7 @@ import Testing
             Self.runs: Array(repeating: empty, count: 30) + [retried],
             Self.graph: [step("not-run")],
         ]
-        for doubt in doubts {
+        for doubt in inconclusiveAnswers {
             let system = master(late.merging(doubt) { $1 })
             #expect(await wait(system) == .done, "\(system.errors)")
         }

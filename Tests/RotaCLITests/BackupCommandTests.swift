@@ -72,6 +72,7 @@ import Vocabulary
         let fake = fake(terminals: [.errors])
         #expect(await fake.rota("cluster", "restore", path) == .done)
         let bodies = fake.calls.map { String(decoding: $0.body, as: UTF8.self) }
+        // The requests begin the restore, send the runs, send the list, and finish.
         #expect(bodies.map { $0.contains("LIST") } == [false, false, true, false])
         #expect(fake.errors.contains("Restoring: page 2 of 2"))
     }

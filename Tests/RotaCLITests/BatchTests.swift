@@ -76,6 +76,7 @@ import Vocabulary
     @Test func `ten thousand lines of known expressions are read in one go`() async {
         let line = #"{"expr":"*/5 * * * *","after":"2026-11-21T05:00:00Z","n":1}"# + "\n"
         let output = await run(String(repeating: line, count: 10_000))
+        // Each answer is {"next":["2026-11-21T05:05:00Z"]} and a newline, which is 34 bytes.
         #expect(output.utf8.count == 10_000 * 34)
     }
 }

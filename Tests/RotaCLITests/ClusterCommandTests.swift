@@ -99,12 +99,13 @@ import Vocabulary
         await fake.rota("cluster", "status", "-o", "wide")
         await fake.rota("cluster", "status")
         #expect(fake.output.contains("\u{1B}["))
+        // Remove the colour codes, each of which runs from ESC [ to m.
         let rows = fake.output.split(separator: "\n").map { line in
             line.split(separator: "\u{1B}").map { part in
                 part.first == "[" ? part.drop { $0 != "m" }.dropFirst() : part
             }.joined()
         }
-        // The brief one fits; of the wide one what can go has gone.
+        // The default table, a heading and six members, comes last and must fit the terminal.
         let brief = rows[(rows.lastIndex { $0.hasPrefix("NAME") } ?? 0)...].prefix(7)
         #expect(brief.allSatisfy { $0.count <= 80 })
         try expectGolden(
@@ -184,7 +185,7 @@ import Vocabulary
         #expect(await late.rota("cluster", "key", "add", "-q") == .done)
         let asked = late.calls.count { $0.method == "GET" }
         #expect(asked == 41)
-        // Forty polls of the list are one line here.
+        // `key list` asks once and `key add` polls forty times. Repeated lines are folded.
         let lines = late.transcript.split(separator: "\n", omittingEmptySubsequences: false)
         var told: [Substring] = []
         for line in lines where line != told.last || line.isEmpty { told.append(line) }

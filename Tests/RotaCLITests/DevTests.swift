@@ -7,6 +7,7 @@ import Vocabulary
 
 @Suite struct `The plan of a development cluster` {
     @Test func `skips ports that are in use, and keeps each pair together`() throws {
+        // Each member needs two ports in a row, so 8480 rules out 8481, and 8485 rules out 8484.
         let plan = try #require(
             DevPlan(in: "/d", nodes: 2, from: 8_480) { ![8_480, 8_485].contains($0) }
         )

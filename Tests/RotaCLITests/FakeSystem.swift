@@ -31,6 +31,7 @@ final class FakeSystem: Sendable {
     let state = Mutex(State())
     let environment: [String: String]
     let answer: Answer
+    /// The chunks of a streamed response; "CUT" breaks the connection, and "HANG" times out.
     let chunks: @Sendable (APICall) -> [String]
 
     init(

@@ -48,6 +48,8 @@ import Testing
     @Test(arguments: [false, true])
     func `followers are deleted first, and only another's edit stops that`(isEdited: Bool) async {
         let afters = ["c2": #""c1""#, "c3": #"["c1","c2"]"#, "c4": #"{"c3":"failed"}"#]
+        // Each deletion raises the version of the other jobs. If `isEdited`, c1 gets a new owner
+        // too.
         let deletions = Mutex(0)
         let fake = FakeSystem(answer: { call throws(APITransportError) in
             if call.url.hasSuffix("/edits") { return Canned.missing }
@@ -65,6 +67,7 @@ import Testing
         await fake.rota(line: "job rm c1 c2 c3 c4 --yes")
         #expect(changed(fake) == ["c4", "c3", "c2", "c1"])
         #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c2  If-Match: "3""#))
+        // After another user's edit, the original version is sent, which a master would refuse.
         let last = isEdited ? 1 : 4
         #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c1  If-Match: "\#(last)""#))
     }

@@ -45,7 +45,7 @@ import Vocabulary
     }
 
     /// A system in which the edit `from` to `to` failed and is kept.
-    private func kept(_ from: String, _ to: String) async -> FakeSystem {
+    private func systemWithSavedEdit(_ from: String, _ to: String) async -> FakeSystem {
         let fake = system()
         fake.state.withLock { $0.edit = { $0.replacing(from, with: to) } }
         master.refuseEdits(true)
@@ -60,7 +60,7 @@ import Vocabulary
     }
 
     @Test func `another user's concurrent change is kept`() async throws {
-        let fake = await kept("ops", "li")
+        let fake = await systemWithSavedEdit("ops", "li")
         master.change(
             to: #"{"owner":"ops","schedule":"0 4 * * *","retries":{"limit":2},"timeout":"5m"}"#
         )
@@ -81,7 +81,7 @@ import Vocabulary
     @Test func `a conflict must be resolved by hand, and not by saving it unchanged`()
         async throws
     {
-        let fake = await kept("limit: 2", "limit: 5")
+        let fake = await systemWithSavedEdit("limit: 2", "limit: 5")
         master.change(to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3}}"#)
         let before = fake.calls.count { $0.method == "PUT" }
         #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .conflict)
@@ -115,7 +115,7 @@ import Vocabulary
 
     @Test func `a line of a script is no conflict, however it begins`() async {
         let script = "shell: |\n    # CONFLICT handling\n    true\n  owner: li"
-        let fake = await kept("owner: ops", script)
+        let fake = await systemWithSavedEdit("owner: ops", script)
         #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .done, "\(fake.errors)")
         #expect(lastChange(fake)?.contains("# CONFLICT handling") == true)
     }
@@ -125,7 +125,7 @@ import Vocabulary
             { $0.replacing("\n", with: "\r\n") }, { "\u{FEFF}" + $0 },
             { $0.replacing("\n", with: "\r") }, { "---\n" + $0 },
         ] as [@Sendable (String) -> String] {
-            let fake = await kept("limit: 2", "limit: 5")
+            let fake = await systemWithSavedEdit("limit: 2", "limit: 5")
             master.change(to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3}}"#)
             fake.state.withLock { $0.edit = save }
             #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .conflict)
@@ -184,7 +184,7 @@ import Vocabulary
     }
 
     @Test func `texts of other jobs, tenants and clusters are other files`() async {
-        let fake = await kept("ops", "li")
+        let fake = await systemWithSavedEdit("ops", "li")
         master.refuseEdits(true)
         let ways = [
             ["a/b"], ["a-b"], ["etl", "--tenant", "x"], ["etl", "--url", "http://m2"],

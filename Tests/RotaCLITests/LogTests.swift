@@ -8,7 +8,7 @@ import Vocabulary
 @Suite struct LogTests {
     private let id = Canned.runID
 
-    /// A master that fails `failures` times from the call number `first` on.
+    /// A master that answers with `failure` if the number of the call, from 0, is in `calls`.
     private final class FlakyMaster: Sendable {
         private let number = Mutex(0)
         let calls: Range<Int>
@@ -73,6 +73,7 @@ import Vocabulary
         let whole = FakeSystem(answer: { _ in Canned.json(body) })
         #expect(await whole.rota("run", "logs", id) == .done)
         #expect(whole.output == "{\"n\":1}\nx\n-- killed\n")
+        // The response ends inside the nine bytes that its first line announces.
         let cut = FakeSystem(answer: { _ in Canned.json(String(body.prefix(28))) })
         #expect(await cut.rota("run", "logs", id) == .unreachable)
     }
@@ -88,6 +89,7 @@ import Vocabulary
     }
 
     @Test func `a log is resumed once its master is back`() async {
+        // Status 0 stands for a refused connection.
         for status in [0, 503] {
             let trouble = FlakyMaster(calls: 1..<4) { () throws(APITransportError) in
                 guard status > 0 else { throw .unreachable("refused") }

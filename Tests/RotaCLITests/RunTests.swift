@@ -9,7 +9,7 @@ import Vocabulary
 @Suite struct RunTests {
     private let id = Canned.runID
 
-    /// Answers a route's list one after the other, the last one for ever.
+    /// A master that gives each route's responses in turn, and then repeats the last one.
     private func script(
         _ routes: [String: [ClientResponse]],
         chunks: [[String]] = []

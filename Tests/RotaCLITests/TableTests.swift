@@ -42,12 +42,12 @@ import Testing
         var text = table.help(for: [])
         for group in table.groups { text += "\n----\n\n" + table.help(for: group.path) }
         let common = table.help(for: ["status"])
-        let tail =
+        let globalOptions =
             common.firstRange(of: "\nGlobal options:").map { common[$0.lowerBound...] }
             ?? ""
         for command in table.commands where command.visibility == .listed {
             // What is the same on each page is reviewed once.
-            text += "\n----\n\n" + table.help(for: command.path).replacing(tail, with: "")
+            text += "\n----\n\n" + table.help(for: command.path).replacing(globalOptions, with: "")
         }
         try expectGolden(text, named: "help.txt")
     }

@@ -33,10 +33,10 @@ import Vocabulary
     func `is resolved forwards or backwards, as its option requires`(
         text: String,
         back: String,
-        on: String
+        forward: String
     ) throws {
         #expect(try read(text, .back) == back)
-        #expect(try read(text, .forward) == on)
+        #expect(try read(text, .forward) == forward)
     }
 
     @Test(arguments: [

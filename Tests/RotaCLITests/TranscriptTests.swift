@@ -9,7 +9,7 @@ import Vocabulary
 ///
 /// `>>` is a request, `2>` standard error, the rest standard output.
 @Suite struct TranscriptTests {
-    private static let everybody: Set<Terminal.Stream> = [.input, .output, .errors]
+    private static let allStreams: Set<Terminal.Stream> = [.input, .output, .errors]
 
     private func fake(
         _ routes: [String: ClientResponse],
@@ -50,6 +50,7 @@ import Vocabulary
         let fake = fake(routes, terminals: [.output], environment: ["TERM": "xterm"])
         await fake.rota("job", "list")
         for line in fake.output.split(separator: "\n") {
+            // Remove the colour codes, each of which runs from ESC [ to m.
             let visible = line.split(separator: "\u{1B}").map { part in
                 part.first == "[" ? part.drop { $0 != "m" }.dropFirst() : part
             }.joined()
@@ -227,6 +228,7 @@ import Vocabulary
         let sent = fake.calls.map { call in
             call.headers.first { $0.name == "Rota-Min-Revision" }?.value
         }
+        // The pause, the list right after it, another tenant's list, and the list a minute later.
         #expect(sent == [nil, "1.20", nil, nil])
         let bearer = fake.calls.allSatisfy { call in
             call.headers.contains { $0.name == "Authorization" && $0.value == "Bearer rota_abc" }
@@ -288,7 +290,7 @@ import Vocabulary
         await changing.rota("diff", "-f", "/none.yaml")
         await changing.rota("apply", "-f", "/jobs", "-f", "/jobs/a.json")
         changing.state.withLock { state in
-            state.terminals = Self.everybody
+            state.terminals = Self.allStreams
             state.input = Array("y\n".utf8)
         }
         await changing.rota("apply", "-f", "/jobs", "--color=never")
@@ -351,7 +353,7 @@ import Vocabulary
         await fake.rota("next", "-n", "2", "-o", "wide")
         await fake.rota("next", "etl/orders")
         await fake.rota("why", "etl/orders", "--at", "2026-11-20T20:09:00+08:00")
-        fake.state.withLock { $0.terminals = Self.everybody }
+        fake.state.withLock { $0.terminals = Self.allStreams }
         await fake.rota("status", "--color=never")
         await fake.rota("next", "-n", "2", "--color=never", "--zone", "Asia/Shanghai")
         try expectGolden(fake.transcript, named: "overview.txt")
@@ -374,6 +376,7 @@ import Vocabulary
     }
 
     @Test func `a history names lost runs, nodes and the start of a series`() async {
+        // The outcome of each scheduled time and the state of its run, newest first.
         let items = [("failed", "lost"), ("succeeded", "succeeded"), ("succeeded", "succeeded")]
             .enumerated().map { index, end in
                 """

@@ -35,6 +35,7 @@ import Vocabulary
     }
 
     @Test func `make no name of letters that only look like another's`() {
+        // The Kelvin sign looks like K. Without a usable name, the subject 7 is the name.
         #expect(claims(["preferred_username": "\u{212A}im"]).userName == "7")
         #expect(claims(["preferred_username": "Kim"]).userName == "kim")
     }
@@ -74,6 +75,7 @@ import Vocabulary
         let groups = (0..<300).map { "\($0)" + String(repeating: "x", count: 1_000) }
         let details = claims(["groups": .of(groups), "odd\u{1B}[2J": 1]).details
         #expect(details.count < 50 && details.allSatisfy { $0.count <= 500 && $0 == $0.sanitized })
+        // Only 200 of the 300 groups are listed.
         #expect(details.last == "groups: and 100 more")
     }
 }

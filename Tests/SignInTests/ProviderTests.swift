@@ -28,7 +28,7 @@ import Vocabulary
         return try OpenIDProvider(given)
     }
 
-    private var right: Value {
+    private var validClaims: Value {
         [
             "iss": "https://id.example", "aud": "rota", "exp": 1, "nonce": .string(flow.nonce),
             "sub": "7",
@@ -47,8 +47,8 @@ import Vocabulary
         ] as [[String: Value]]
     )
     func `is accepted only if it is valid for this sign-in`(wrong: [String: Value]) throws {
-        #expect(try read(right) == right)
-        #expect(throws: Problem.self) { try read(right.with(wrong)) }
+        #expect(try read(validClaims) == validClaims)
+        #expect(throws: Problem.self) { try read(validClaims.with(wrong)) }
     }
 
     @Test(
@@ -57,7 +57,7 @@ import Vocabulary
         ] as [[String: Value]]
     )
     func `is accepted in each form that the standards allow`(form: [String: Value]) throws {
-        #expect(try read(right.with(form)) == right.with(form))
+        #expect(try read(validClaims.with(form)) == validClaims.with(form))
     }
 
     @Test func `gives the highest role of the groups`() throws {

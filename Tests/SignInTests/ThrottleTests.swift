@@ -14,6 +14,7 @@ import Vocabulary
             now = now.advanced(by: wait)
         }
         #expect(waits.prefix(4) == [1, 2, 4, 8] && waits.max() == 300)
+        // The owner, at another address, waits far less than the thief; other users do not wait.
         #expect(throttle.attempt("ada", from: "home", at: now) == .seconds(10))
         #expect(throttle.attempt("bob", from: "home", at: now) == nil)
     }

@@ -88,6 +88,7 @@ extension Int {
     /// With commas between thousands.
     fileprivate var grouped: String {
         guard magnitude >= 1_000 else { return "\(self)" }
+        // Adding 1,000 and dropping its first digit pads the last group with zeros.
         return "\((self / 1_000).grouped),\(String(1_000 + magnitude % 1_000).dropFirst())"
     }
 }
