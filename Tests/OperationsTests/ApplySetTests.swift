@@ -191,7 +191,11 @@ extension ManifestKind {
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])
     func `refuses a prune that would empty it`(manifests: [Value]) async throws {
         try await apply([job("a")], SetAssignment("shop"))
-        await #expect(throws: Problem.wouldEmptySet("shop")) {
+        let refusal = Problems.manifests.wouldEmptySet("shop").at(
+            "#/items",
+            Problems.manifests.noManifest()
+        )
+        await #expect(throws: refusal) {
             try await apply(manifests, SetAssignment("shop"), pruning: Self.kinds)
         }
     }
