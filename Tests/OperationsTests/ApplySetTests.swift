@@ -161,7 +161,7 @@ extension ManifestKind {
         try await apply([job("a")], SetAssignment("shop"))
         let operations = fixture.operations
         _ = try await operations.pauses.pause("a", reason: "disk", until: nil, as: .editor)
-        try await fixture.make("b", ["shell": "true", "after": "a"])
+        try await fixture.makeJob("b", ["shell": "true", "after": "a"])
         _ = try await operations.jobs.replace(
             "a",
             with: ["shell": "false"],
@@ -191,7 +191,11 @@ extension ManifestKind {
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])
     func `refuses a prune that would empty it`(manifests: [Value]) async throws {
         try await apply([job("a")], SetAssignment("shop"))
-        await #expect(throws: Problem.wouldEmptySet("shop")) {
+        let refusal = Problems.manifests.wouldEmptySet("shop").at(
+            "#/items",
+            Problems.manifests.noManifest()
+        )
+        await #expect(throws: refusal) {
             try await apply(manifests, SetAssignment("shop"), pruning: Self.kinds)
         }
     }
